@@ -215,6 +215,9 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	if c.HoldsNodeID && source.IsKuma(c.as, o.Node) && !c.allowLockout {
 		return nil, source.ErrKumaLockout
 	}
+	if c.insecure && !o.Dial.Insecure {
+		say.Note("the server's certificate is verified as the bootstrap asks; only --insecure on the command line skips that")
+	}
 	if b.TokenFile != "" && o.Dial.TokenFile == "" {
 		say.Note("the bootstrap's jwt_token_file is not sent, because gRPC sends it only over TLS")
 	}
@@ -324,9 +327,9 @@ func (f *Flags) addMetadata(n *corev3.Node) {
 func (f *Flags) dial(target string, sec security, b *xds.Bootstrap, env *console.Process) (xds.Dial, error) {
 	d := xds.Dial{
 		Target: target, Plaintext: sec.encryption == noTLS, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
-		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
+		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.skipsVerification(b),
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
-		ReadFile: f.credentialReader(b), TLS: b.TLS, Unchecked: b.Unchecked, RawToken: b.RawToken,
+		ReadFile: f.credentialReader(b), TLS: b.TLS, Names: b.Names, Unchecked: b.Unchecked, RawToken: b.RawToken,
 	}
 	if b.MaxMsgSize > 0 && !f.FlagSet.Changed("max-msg-size") {
 		d.MaxMsgSize = b.MaxMsgSize
@@ -340,8 +343,8 @@ func (f *Flags) dial(target string, sec security, b *xds.Bootstrap, env *console
 	if b.GRPC && d.Plaintext {
 		d.TokenFile = ""
 	}
-	if f.serverName != "" && b.TLS != nil {
-		d.TLS = certname.WithNames(b.TLS, certname.Host(f.serverName))
+	if f.serverName != "" {
+		d.Names = []string{certname.Host(f.serverName)}
 	}
 	for value, field := range map[*string]*string{&f.caCert: &d.CACert, &f.cert: &d.Cert, &f.key: &d.Key, &f.serverName: &d.ServerName, &f.authority: &d.Authority, &f.tokenFile: &d.TokenFile} {
 		if *value != "" {

@@ -22,7 +22,7 @@ func (f *Flags) defaultNodeID() string {
 // valid for a loopback address.
 func (f *Flags) acceptPresetCertificate(d *xds.Dial) {
 	name := controlplane.PresetFor(f.as).CertificateName
-	if name == "" || d.Plaintext || f.serverName != "" || len(certname.Pins(certname.InlineValidation(d.TLS))) > 0 {
+	if name == "" || d.Plaintext {
 		return
 	}
 
@@ -34,5 +34,5 @@ func (f *Flags) acceptPresetCertificate(d *xds.Dial) {
 		return
 	}
 
-	d.TLS = certname.WithNames(d.TLS, cmp.Or(d.ServerName, certname.Host(d.Authority), host), name)
+	d.DefaultNames = []string{cmp.Or(d.ServerName, certname.Host(d.Authority), host), name}
 }

@@ -100,6 +100,12 @@ func (f *Flags) hasTLSFlags() bool {
 	return f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != ""
 }
 
+// skipsVerification reports whether --insecure applies. A variable or a setting is for many servers, so it does not turn off the
+// checks that keep a bootstrap's credentials from the wrong one.
+func (f *Flags) skipsVerification(b *xds.Bootstrap) bool {
+	return f.insecure && (!b.VerifiesServer() || flagset.IsOnCommandLine(f.FlagSet.Lookup("insecure")))
+}
+
 // isTyped reports whether the command line has an address, including its scheme.
 func (f *Flags) isTyped(address string) bool {
 	words := slices.Concat(f.FlagSet.Args(), flagset.TypedFlags(f.FlagSet, "server", "admin", "csds", "against", "caller-file"))

@@ -83,8 +83,7 @@ func Check(cert *x509.Certificate, pins []*Pin) error {
 	for _, pin := range pins {
 		exact := pin.GetMatcher().GetExact()
 		isHostName := pin.GetSanType() == dns && exact != "" && net.ParseIP(exact) == nil
-		// VerifyHostname knows wildcards, but ignores a final dot, which counts in Envoy.
-		if isHostName && !strings.HasSuffix(exact, ".") && cert.VerifyHostname(exact) == nil {
+		if isHostName && slices.ContainsFunc(cert.DNSNames, func(name string) bool { return covers(name, exact) }) {
 			return nil
 		}
 		if pin.GetSanType() == other {
@@ -108,6 +107,21 @@ func Check(cert *x509.Certificate, pins []*Pin) error {
 		return fmt.Errorf("x509: %s, and %s", connfail.NoHostName, mismatch)
 	}
 	return fmt.Errorf("x509: certificate %s", mismatch)
+}
+
+// covers reports whether a DNS name of a certificate is valid for a host. Unlike in crypto/x509, a final dot counts, and the
+// wildcard may stand for a part of the first label, as in xds-*.example.com.
+func covers(name, host string) bool {
+	name, host = strings.ToLower(name), strings.ToLower(host)
+	pattern, domain, _ := strings.Cut(name, ".")
+	prefix, suffix, isWildcard := strings.Cut(pattern, "*")
+	if !isWildcard || domain == "" || strings.HasPrefix(pattern, "xn--") {
+		return name == host
+	}
+
+	label, hostDomain, _ := strings.Cut(host, ".")
+	rest, hasPrefix := strings.CutPrefix(label, prefix)
+	return hostDomain == domain && hasPrefix && strings.HasSuffix(rest, suffix)
 }
 
 func namesOf(cert *x509.Certificate) map[kind][]string {

@@ -52,8 +52,9 @@ type Bootstrap struct {
 	// HasListenerTemplate is set if a gRPC client asks for a listener under another name than that of its target.
 	HasListenerTemplate bool
 
-	// TLS, Unchecked and RawToken are the values for the Dial fields of the same names.
+	// TLS, Names, Unchecked and RawToken are the values for the Dial fields of the same names.
 	TLS       *tlsv3.CommonTlsContext
+	Names     []string
 	Unchecked string
 	RawToken  bool
 	// ServerCluster is the cluster of the management server. Envoy sends its name as the host unless Authority is set.
@@ -63,6 +64,16 @@ type Bootstrap struct {
 	// Keepalive and MaxMsgSize are the values for the Dial fields of the same names, or 0 if the client sets none.
 	Keepalive  time.Duration
 	MaxMsgSize int
+}
+
+// VerifiesServer reports whether the client checks the certificate of its server. gRPC always does, whether it is the client
+// itself or Envoy's google_grpc. Envoy's own TLS checks nothing unless it is told to.
+func (b *Bootstrap) VerifiesServer() bool {
+	if b.ServerCluster == "" {
+		return b.Target != "" && !b.Plaintext
+	}
+	validation, secret := validationOf(b.TLS)
+	return proto.Size(validation) > 0 || secret != nil || len(b.Names) > 0 || b.Unchecked != ""
 }
 
 func (b *Bootstrap) notef(format string, args ...any) {
@@ -268,7 +279,7 @@ func (b *Bootstrap) readServerCluster(c *clusterv3.Cluster, untyped map[string]a
 
 	if sni := sentSNI(upstream, host); upstream.GetAutoSniSanValidation() && sni != "" {
 		b.SNI = sni
-		b.TLS = certname.WithNames(b.TLS, sni)
+		b.Names = []string{sni}
 	}
 }
 

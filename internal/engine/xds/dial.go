@@ -56,6 +56,9 @@ type Dial struct {
 	// TLS supplies the certificates that CACert, Cert and Key leave unset: inline, as files or as SDS files. If it pins
 	// names, hashes or keys, the server must match. A validation setting that edsctl cannot check is an error without CACert.
 	TLS *tlsv3.CommonTlsContext
+	// Names, if set, take the place of the names that TLS pins, including those of an SDS file. DefaultNames apply only if
+	// there are no others.
+	Names, DefaultNames []string
 	// Unchecked, if set, names such a setting that is not part of TLS, for example a misspelt one.
 	Unchecked string
 

@@ -55,6 +55,30 @@ func TestAcceptedNames(t *testing.T) {
 	}
 }
 
+func TestWildcards(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, host string
+		want       bool
+	}{
+		{"xds-*.example.com", "xds-1.example.com", true},
+		{"*-xds.Example.com", "EU-xds.example.com", true},
+		{"x*s.example.com", "xs.example.com", true},
+		{"xd*ds.example.com", "xds.example.com", false},
+		{"xds-*.example.com", "cds-1.example.com", false},
+		{"xds-*.example.com", "xds-1.eu.example.com", false},
+		{"*.example.com", "example.com", false},
+		{"xds.*.com", "xds.example.com", false},
+		{"xn--*.example.com", "xn--bcher-kva.example.com", false},
+		{"*", "xds", false},
+	} {
+		err := certname.Check(&x509.Certificate{DNSNames: []string{c.name}}, certname.ForHosts(c.host))
+		if (err == nil) != c.want {
+			t.Errorf("%s for %s: got %v, want accepted = %t", c.name, c.host, err, c.want)
+		}
+	}
+}
+
 func withAltNames(der []byte) *x509.Certificate {
 	return &x509.Certificate{DNSNames: []string{"cp.example"}, Extensions: []pkix.Extension{{Id: []int{2, 5, 29, 17}, Value: der}}}
 }
@@ -96,8 +120,12 @@ static_resources:
 		if err != nil {
 			t.Fatal(err)
 		}
-		d := Dial{Target: b.Target, ServerName: b.SNI}
-		err = certname.Check(withAltNames([]byte(twoOtherNames)), d.acceptedNames(certname.InlineValidation(b.TLS)))
+		d := Dial{Target: b.Target, ServerName: b.SNI, TLS: b.TLS, Names: b.Names}
+		validation, err := d.validation(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = certname.Check(withAltNames([]byte(twoOtherNames)), d.acceptedNames(validation))
 		if (err == nil) != c.want {
 			t.Errorf("%s; %s: got %v, want accepted = %t", c.settings, c.pin, err, c.want)
 		}

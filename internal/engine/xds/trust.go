@@ -48,6 +48,11 @@ func (d *Dial) validation(ctx context.Context) (*tlsv3.CertificateValidationCont
 	validation, ref := validationOf(d.TLS)
 	secret, problems, err := d.readSecret(ctx, ref)
 	proto.Merge(validation, secret.GetValidationContext())
+	if len(d.Names) > 0 {
+		validation.MatchTypedSubjectAltNames = certname.ForHosts(d.Names...)
+	} else if len(certname.Pins(validation)) == 0 {
+		validation.MatchTypedSubjectAltNames = certname.ForHosts(d.DefaultNames...)
+	}
 
 	switch {
 	case d.Insecure, d.CACert != "":
@@ -108,11 +113,11 @@ func (d *Dial) readRoots(ctx context.Context, validation *tlsv3.CertificateValid
 	return roots, nil
 }
 
-// verifyServer verifies a server's certificate chain. As in Envoy, a pinned hash or key needs neither a CA nor a name.
-// crypto/tls knows no pins, and can check only a single host name.
+// verifyServer verifies a server's certificate chain. As in Envoy, a pinned hash or key needs neither a CA nor a name, even
+// beside system_root_certs. crypto/tls knows no pins, and can check only a single host name.
 func (d *Dial) verifyServer(chain []*x509.Certificate, roots *x509.CertPool, validation *tlsv3.CertificateValidationContext) error {
 	isPinned := certname.HasDigests(validation)
-	if !isPinned || roots != nil || validation.GetSystemRootCerts() != nil {
+	if !isPinned || roots != nil {
 		options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
 		for _, cert := range chain[1:] {
 			options.Intermediates.AddCert(cert)

@@ -27,6 +27,14 @@ func TestEnvoyAgreesOnPins(t *testing.T) {
 			}
 		})
 	}
+
+	s := startPinnedServer(t, time.Now().Add(time.Hour))
+	for bootstrap, want := range s.sniCases(t) {
+		s.wasAsked.Store(false)
+		if got := s.askAsEnvoy(t, binary, []byte(bootstrap)); got != want {
+			t.Errorf("Envoy %s of\n%s", got, bootstrap)
+		}
+	}
 }
 
 // askAsEnvoy runs Envoy until it has opened a stream, or has logged that the verification failed.

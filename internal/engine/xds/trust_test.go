@@ -105,7 +105,7 @@ func (s *pinnedServer) ask(t *testing.T, bootstrap []byte, caFile string) string
 	}
 
 	s.wasAsked.Store(false)
-	_, err = fetchAll(t, Options{Service: ServiceEDS, Dial: Dial{Target: b.Target, TLS: b.TLS, Unchecked: b.Unchecked, ServerName: b.SNI, CACert: caFile}}, "a")
+	_, err = fetchAll(t, Options{Service: ServiceEDS, Dial: Dial{Target: b.Target, TLS: b.TLS, Names: b.Names, Unchecked: b.Unchecked, ServerName: b.SNI, CACert: caFile}}, "a")
 	switch {
 	case err == nil:
 		return trusts
@@ -133,6 +133,8 @@ func pinCases() map[string]string {
 		"CA, verify_certificate_spki: [SPKI], verify_certificate_hash: [OTHER_HASH]": trusts,
 		"OTHER_CA, verify_certificate_hash: [HASH]":                                  distrusts,
 		"verify_certificate_hash: [HASH]":                                            trusts,
+		"system_root_certs: {}, verify_certificate_hash: [HASH]":                     trusts,
+		"system_root_certs: {}, verify_certificate_hash: [OTHER_HASH]":               distrusts,
 		"verify_certificate_spki: [OTHER_SPKI]":                                      distrusts,
 		"CA, " + name + "}}]":                                                        trusts,
 		"CA, " + name + ".}}]":                                                       distrusts,
@@ -156,6 +158,32 @@ func TestPins(t *testing.T) {
 	}
 }
 
+// sniCases are bootstraps whose SNI replaces the names in an SDS file, with the verdict on the server.
+func (s *pinnedServer) sniCases(t *testing.T) map[string]string {
+	t.Helper()
+	bootstrap := func(sni, pinned string) string {
+		const secret = `resources: [{"@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret, name: ca,
+  validation_context: {CA, match_typed_subject_alt_names: [{san_type: DNS, matcher: {exact: %s}}]}}]`
+		file := filepath.Join(t.TempDir(), "sds.yaml")
+		if err := os.WriteFile(file, fmt.Appendf(nil, s.values.Replace(secret), pinned), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		socket := tlsSocket("validation_context_sds_secret_config: {name: ca, sds_config: {path_config_source: {path: " + file + "}}}")
+		return string(s.bootstrap(strings.Replace(socket, "sni: cp.example", "auto_sni_san_validation: true, sni: "+sni, 1), ""))
+	}
+	return map[string]string{bootstrap("cp.example", "old.example"): trusts, bootstrap("new.example", "cp.example"): distrusts}
+}
+
+func TestSNIReplacesTheNamesOfAnSDSFile(t *testing.T) {
+	t.Parallel()
+	s := startPinnedServer(t, time.Now().Add(time.Hour))
+	for bootstrap, want := range s.sniCases(t) {
+		if got := s.ask(t, []byte(bootstrap), ""); got != want {
+			t.Errorf("edsctl %s of\n%s", got, bootstrap)
+		}
+	}
+}
+
 // TestEachValidationSetting fails when Envoy's API gains a field, until it has a case here.
 func TestEachValidationSetting(t *testing.T) {
 	t.Parallel()
@@ -166,7 +194,7 @@ func TestEachValidationSetting(t *testing.T) {
 		want         string
 	}{
 		"trusted_ca":                    {valid, "{filename: " + expired.caFile + "}", "", distrusts},
-		"system_root_certs":             {valid, "{}", "verify_certificate_hash: [HASH]", distrusts},
+		"system_root_certs":             {valid, "{}", "", distrusts},
 		"verify_certificate_hash":       {valid, "[OTHER_HASH]", "CA", distrusts},
 		"verify_certificate_spki":       {valid, "[OTHER_SPKI]", "CA", distrusts},
 		"match_subject_alt_names":       {valid, "[{exact: other}]", "CA", distrusts},
