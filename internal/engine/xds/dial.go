@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 
@@ -116,6 +117,27 @@ func (d *Dial) maxMsgSize() int64 {
 
 var errUserInfo = errors.New("a user or password is not accepted here: use -H or --bearer-token-file")
 
+var (
+	hostAndPort = regexp.MustCompile(`^(\[.*\]|[^:]*)(:\d+)?$`)
+	serverAfter = regexp.MustCompile(`@([\w.-]+|\[[\w:.%]+\]):\d+([/?#]|$)`)
+)
+
+// HasUserInfo reports whether a URL has a user or password. A password may contain a character that ends the host for
+// url.Parse, which then takes its start for the port. An "@" can also belong to a path or a query.
+func HasUserInfo(s string) bool {
+	_, rest, _ := strings.Cut(s, "://")
+	isSocket := strings.HasPrefix(rest, "unix:/") || strings.HasPrefix(rest, "unix:@")
+	if isSocket || !strings.Contains(rest, "@") {
+		return false
+	}
+
+	host := rest[:strings.IndexAny(rest+"/", "/?#")]
+	if strings.Contains(host, "@") || !hostAndPort.MatchString(host) {
+		return true
+	}
+	return strings.Contains(host, ":") && serverAfter.MatchString(rest)
+}
+
 // ParseServer splits a --server value into a target and what its scheme says about encryption: nil says nothing.
 // http and https are for REST, but are understood by the other transports as well.
 func ParseServer(s string) (target string, plaintext *bool, err error) {
@@ -135,12 +157,12 @@ func ParseServer(s string) (target string, plaintext *bool, err error) {
 		}
 		return s, nil, nil
 	}
+	if HasUserInfo(s) {
+		return "", nil, errUserInfo
+	}
 	u, err := url.Parse(s)
 	if err != nil {
 		return "", nil, fmt.Errorf("invalid URL: %w", errors.Unwrap(err))
-	}
-	if u.User != nil {
-		return "", nil, errUserInfo
 	}
 	host := u.Host
 	switch u.Scheme {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
+	"github.com/edsctl/edsctl/internal/engine/xds"
 )
 
 // Scheme is the kind of a live source.
@@ -62,6 +63,9 @@ func Parse(arg string) (Ref, bool) {
 		if !ok {
 			continue
 		}
+		if xds.HasUserInfo(arg) { // which is refused later; a slash in the password must not begin the names
+			return Ref{Arg: arg, Scheme: scheme, Address: rest}, true
+		}
 		address, names := cutNames(rest)
 		if m := kubectlProxy.FindStringSubmatch(rest); m != nil && scheme == Admin {
 			address, names = "http://"+m[1], m[2]
@@ -84,9 +88,10 @@ func cutNames(s string) (address, names string) {
 	if m := unixSocket.FindStringSubmatch(s); m != nil {
 		return m[1], m[2]
 	}
-	if address, names, _ = strings.Cut(s, "/"); address == "unix:" {
+	if strings.HasPrefix(s, "unix:") {
 		return s, ""
 	}
+	address, names, _ = strings.Cut(s, "/")
 	return address, names
 }
 
@@ -112,16 +117,8 @@ func IsKubernetes(arg string) bool { return strings.HasPrefix(arg, string(Kubern
 
 // IsBareAddress reports whether an argument is HOST:PORT or unix:PATH, perhaps followed by names, and is not the path of a file.
 func IsBareAddress(arg string) bool {
-	address, _ := cutBareNames(arg)
+	address, _ := cutNames(arg)
 	return bareAddress.MatchString(address) && !exists(address) && !exists(arg)
-}
-
-// cutBareNames is cutNames, except that it keeps the relative path of a socket whole.
-func cutBareNames(arg string) (address, names string) {
-	if strings.HasPrefix(arg, "unix:") && !unixSocket.MatchString(arg) {
-		return arg, ""
-	}
-	return cutNames(arg)
 }
 
 func exists(path string) bool {
@@ -173,8 +170,14 @@ func RedactURL(s string) string {
 
 // WithoutQuery removes the query from an HTTP URL. It may hold a token that reports would repeat.
 func WithoutQuery(arg string) string {
-	if isHTTP(arg) {
-		arg, _, _ = strings.Cut(arg, "?")
+	if !isHTTP(arg) {
+		return arg
 	}
-	return arg
+
+	start := 0
+	if xds.HasUserInfo(arg) { // the start of a password would be left, and would pass for a port
+		start = strings.LastIndex(arg, "@")
+	}
+	rest, _, _ := strings.Cut(arg[start:], "?")
+	return arg[:start] + rest
 }

@@ -120,7 +120,7 @@ func (r Resolver) resolve(ctx context.Context, arg string) []*Source {
 	s := &Source{Ref: ref, Name: WithoutQuery(arg), cluster: r.Cluster}
 	switch {
 	case !isLive && r.BareAddresses && IsBareAddress(arg):
-		address, names := cutBareNames(arg)
+		address, names := cutNames(arg)
 		s.Ref = Ref{Arg: arg, Scheme: Admin, Address: address, Names: SplitNames(names), Bare: true}
 		s.Name = string(Admin) + arg
 		return r.running(ctx, s, "source")

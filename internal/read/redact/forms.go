@@ -80,6 +80,11 @@ var forms = []form{
 		pattern: regexp.MustCompile(`(\w+) :?= ["']([^"'\n]+)["']`),
 		accepts: func(name, _ string) bool { return isSecretParameter(fold(name)) },
 	},
+	{ // a line of an env file, whose quote may be unclosed
+		marks:   []string{"="},
+		pattern: regexp.MustCompile(`(?m)^[- \t]*(?:export[ \t]+)?(\w+ ?= ?["']|[A-Z][A-Z\d_]*=)([^\s"'](?:[^\r\n]*[^\s"'])?)`),
+		accepts: isSecretVariable,
+	},
 	{ // the options of a command
 		marks:   []string{"--password", "--token", "curl "},
 		pattern: regexp.MustCompile(`(--(?:password|token)[ =]["']?|curl (?:.* )?(?:-u|--user) ["']?[\w.@$-]+:)(` + tokenChar + `{6,})`),
@@ -106,6 +111,13 @@ func findForms(text string) (found []span) {
 		}
 	}
 	return found
+}
+
+// isSecretVariable leaves out a name in lower case with a complete string, because that is how a list of labels begins.
+func isSecretVariable(intro, value string) bool {
+	name := strings.TrimRight(intro, ` ="'`)
+	isClosed := strings.Contains(value, intro[len(intro)-1:])
+	return isSecretParameter(fold(name)) && (name == strings.ToUpper(name) || !isClosed)
 }
 
 // hasForm reports whether a text contains a secret that has one of the forms.
