@@ -27,7 +27,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		var missing []string
 		switch {
 		case ctx.Err() != nil:
-			if n > 1 && !w.down && pace.isOverdue(reading) && w.OnUnansweredEnd != nil {
+			if n > 1 && w.outage == nil && pace.isOverdue(reading) && w.OnUnansweredEnd != nil {
 				w.OnUnansweredEnd(reading)
 			}
 			return ctx.Err()
@@ -50,7 +50,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		case n == 1:
 			w.polled = false // the address may still be watched as a server
 			return err
-		case !w.down:
+		default:
 			events = append(events, &xds.Event{Kind: xds.Closed, Err: err, Retry: interval})
 		}
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -52,8 +51,8 @@ type Watcher struct {
 	seen        assertion.Scope            // every awaited version, so that Until can wait for an endpoint to be removed
 	skipsInline bool                       // Until ignores a cluster, because it has no EDS and was not named
 	updates     int
-	polled      bool // the events come from a running client, which has accepted whatever it holds
-	down        bool // a disconnect has been reported
+	polled      bool             // the events come from a running client, which has accepted whatever it holds
+	outage      map[failure]bool // those that were reported since the last connection
 }
 
 // state is what is known about one name.
@@ -141,10 +140,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 			break
 		}
 		w.run.lastLost = max(w.run.lastLost, ev.Stream)
-		if !w.down {
-			w.down = true
-			w.Emit(Event{Kind: Disconnected, Time: ev.Time, Text: w.closeText(ev)})
-		}
+		w.reportDisconnected(ev)
 	case xds.Expired:
 		w.emitEach(ev, Expired, ev.Names, "its TTL expired")
 	case xds.Stalled:
@@ -195,25 +191,7 @@ func (w *Watcher) emitEach(ev *xds.Event, kind Kind, names []string, text string
 	}
 }
 
-func (w *Watcher) closeText(ev *xds.Event) string {
-	if ev.Err == nil {
-		return "the server closed the stream; reconnecting"
-	}
-	text := strings.Join(strings.Fields(ev.Err.Error()), " ")
-	if ev.Retry < 0 && !w.Replayed {
-		return text
-	}
-	return text + "; reconnecting"
-}
-
 func (w *Watcher) exhausted() bool { return w.MaxUpdates > 0 && w.updates >= w.MaxUpdates }
-
-func (w *Watcher) reportConnected(ev *xds.Event) {
-	if w.down {
-		w.down = false
-		w.Emit(Event{Kind: Connected, Time: ev.Time, Text: ev.Method})
-	}
-}
 
 func (w *Watcher) receivedAssignments(ev *xds.Event) {
 	w.reportConnected(ev)
