@@ -58,6 +58,12 @@ func envoyWithBootstrap(t *testing.T, bootstrap, sent string) (address, dump str
 // serverForNodes returns the source of a server that has the cluster "web" for each node, and the requests that it gets.
 func serverForNodes(t *testing.T, ids ...string) (string, *traffic) {
 	t.Helper()
+	seen := new(traffic)
+	return serveCache(t, snapshotsFor(t, ids...), ordinaryADS, seen.ofMessages()), seen
+}
+
+func snapshotsFor(t *testing.T, ids ...string) cache.SnapshotCache {
+	t.Helper()
 	snapshots := cache.NewSnapshotCache(false, cache.IDHash{}, nil)
 	for _, id := range ids {
 		snapshot := resourceSet(edsCluster("web", "192.0.2.1")).asSnapshot(t)
@@ -66,8 +72,7 @@ func serverForNodes(t *testing.T, ids ...string) (string, *traffic) {
 			t.Fatal(err)
 		}
 	}
-	seen := new(traffic)
-	return serveCache(t, snapshots, ordinaryADS, seen.ofMessages()), seen
+	return snapshots
 }
 
 func TestAsWhomAServerIsAsked(t *testing.T) {

@@ -31,7 +31,12 @@ func (s security) mayExpose(target string, p payload) bool {
 	case s.encryption != noTLS: // a fallback, which nobody has asked for
 		return false
 	}
-	return s.isTyped || source.IsLocal(target) || isDirectWildcard(target) || source.IsKubernetes(target) // k8s:// goes through the API server
+	return s.isTyped || isReachedLocally(target)
+}
+
+// isReachedLocally reports whether a target is on this machine, or is a port that is forwarded to it, as k8s:// does.
+func isReachedLocally(target string) bool {
+	return source.IsLocal(target) || isDirectWildcard(target) || source.IsKubernetes(target)
 }
 
 // isDirectWildcard reports whether a target is 0.0.0.0 or [::], which lead to this machine. Unlike loopback, they do not bypass

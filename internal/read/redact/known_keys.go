@@ -16,13 +16,15 @@ func isKnownKey(key string) bool {
 		"INSTANCE_IPS", "INTERCEPTION_MODE", "ISTIO_PROXY_SHA", "ISTIO_REVISION", "ISTIO_VERSION", "LABELS", "MESH_ID", "NAME", "NAMESPACE",
 		"NETWORK", "NODE_NAME", "OUTLIER_LOG_PATH", "OWNER", "PILOT_SAN", "PLATFORM_METADATA", "POD_PORTS", "PROXY_CONFIG",
 		"REQUESTED_NETWORK_VIEW", "SERVICE_ACCOUNT", "STATIC_LABELS", "TLS_CLIENT_CERT_CHAIN", "TLS_CLIENT_ROOT_CERT",
-		"TLS_SERVER_CERT_CHAIN", "TLS_SERVER_ROOT_CERT", "WORKLOAD_ENTRY", "WORKLOAD_IDENTITY_SOCKET_FILE", "WORKLOAD_NAME":
+		"TLS_SERVER_CERT_CHAIN", "TLS_SERVER_ROOT_CERT", "WORKLOAD_ENTRY", "WORKLOAD_IDENTITY_SOCKET_FILE", "WORKLOAD_NAME",
+		"ENVOY_PROMETHEUS_PORT", "ENVOY_STATUS_PORT", "HTTP10", "ROUTER_MODE", "STS_PORT":
 	// Consul
 	case "envoy_version", "namespace", "node_name", "partition":
 	// Gloo and kgateway
 	case "role":
 	// Kuma
-	case "dataplane.admin.address", "dataplane.resource", "features", "systemCaPath", "version", "workdir":
+	case "dataplane.admin.address", "dataplane.admin.port", "dataplane.dns.port", "dataplane.proxyType", "dataplane.resource",
+		"features", "systemCaPath", "version", "workdir":
 	default:
 		return key == "INSTANCE_IP" || strings.HasPrefix(key, "TRAFFICDIRECTOR_")
 	}
