@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 )
 
 // Render runs the commands at the old and the new site, and adds their outputs to the sides, also if one of them fails.
@@ -41,7 +42,7 @@ func (o *Options) renderCopies(ctx context.Context, s *Sides) error {
 	}
 
 	err = Render(ctx, o.Commands, sites, &s.Old, &s.New)
-	if i := slices.IndexFunc(missing, s.Old.Config.Renderings.Use); i >= 0 {
+	if i := slices.IndexFunc(missing, slices.Concat(s.Old.Config.Renderings, s.New.Config.Renderings).Use); i >= 0 {
 		return fmt.Errorf("--render: git cannot read %s in %s", o.Base.Rel(missing[i]), o.BaseName)
 	}
 	return err
@@ -65,8 +66,15 @@ func (o *Options) sitesIn(dir string, catalogs [2]*rendering.Catalog) (sites [2]
 
 // copyTo writes each side to its site. It returns the files of the revision that git cannot read.
 func (o *Options) copyTo(ctx context.Context, sites [2]rendering.Site) (missing []string, err error) {
+	var newMissing []string
 	var newErr error
-	wait := parallel.Go(func() { newErr = o.Base.CopyCheckout(ctx, sites[1].Copy) })
+	wait := parallel.Go(func() {
+		if merged, isMerged := o.Config.Input.Tree.(*gittree.Tree); isMerged {
+			newMissing, newErr = merged.CopyRevision(ctx, sites[1].Copy)
+		} else {
+			newErr = o.Base.CopyCheckout(ctx, sites[1].Copy)
+		}
+	})
 	missing, oldErr := o.Base.CopyRevision(ctx, sites[0].Copy)
 	wait()
 
@@ -74,5 +82,5 @@ func (o *Options) copyTo(ctx context.Context, sites [2]rendering.Site) (missing 
 	for _, site := range sites {
 		err = errors.Join(err, os.MkdirAll(site.Dir, 0o700), site.RelocateFiles(o.Commands))
 	}
-	return missing, err
+	return append(missing, newMissing...), err
 }

@@ -62,13 +62,16 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 		return nil, err
 	}
 
-	hasNewPath := slices.ContainsFunc(slices.Concat(o.Paths, o.envFileNames()), o.isNew)
-	changes, err := o.Base.Changes(ctx, hasNewPath)
+	unmerged, err := o.mergeIntoBase(ctx)
 	if err != nil {
 		return nil, err
 	}
+	if err := o.Base.FetchMissing(ctx, o.mayRead); err != nil {
+		return nil, err
+	}
 
-	unmerged, err := o.mergeIntoBase(ctx, changes)
+	hasNewPath := slices.ContainsFunc(slices.Concat(o.Paths, o.envFileNames()), o.isNew)
+	changes, err := o.Base.Changes(ctx, hasNewPath)
 	if err != nil {
 		return nil, err
 	}

@@ -74,16 +74,21 @@ func enterChange(t *testing.T, committed, staged files) {
 	git(t, "add", "--all")
 }
 
-// againstHead returns options that exclude the directory vendor.
 func againstHead(t *testing.T, paths ...string) Options {
 	t.Helper()
+	return against(t, "HEAD", paths...)
+}
+
+// against returns options that exclude the directory vendor.
+func against(t *testing.T, revision string, paths ...string) Options {
+	t.Helper()
 	disk := input.Disk(nil)
-	base, err := gittree.Open(t.Context(), "HEAD", disk)
+	base, err := gittree.Open(t.Context(), revision, disk)
 	must(t, err)
 	t.Cleanup(func() { _ = base.Close() })
 
 	in := input.Options{Tree: disk, MaxBytes: input.DefaultMaxBytes, Exclude: func(name string) bool { return name == "vendor" }}
-	return Options{Base: base, BaseName: "HEAD", Paths: paths, Config: workspace.Config{Input: in}}
+	return Options{Base: base, BaseName: revision, Paths: paths, Config: workspace.Config{Input: in}}
 }
 
 func resolve(t *testing.T, o Options) *Sides {

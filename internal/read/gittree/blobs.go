@@ -2,21 +2,26 @@ package gittree
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"os/exec"
+	"strings"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
 // blobReader reads files through one "git cat-file --batch", because a process for each would be too slow.
 type blobReader struct {
 	mu       sync.Mutex
-	cmd      *exec.Cmd
 	requests io.WriteCloser
 	replies  *bufio.Reader
+	stderr   bytes.Buffer
+	close    func() error // may be called again
 }
 
 func startBlobReader(cmd *exec.Cmd) (*blobReader, error) {
@@ -28,18 +33,32 @@ func startBlobReader(cmd *exec.Cmd) (*blobReader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &blobReader{cmd: cmd, requests: requests, replies: bufio.NewReaderSize(replies, 64<<10)}, cmd.Start()
+	b := &blobReader{requests: requests, replies: bufio.NewReaderSize(replies, 64<<10)}
+	b.close = sync.OnceValue(func() error {
+		_ = requests.Close() // Wait reports any failure
+		return cmd.Wait()
+	})
+	cmd.Stderr = &b.stderr
+	return b, cmd.Start()
+}
+
+// failure returns the reason why git has ended, as it does when a partial clone cannot fetch a file.
+func (b *blobReader) failure(err error) error {
+	if exit := b.close(); exit != nil && b.stderr.Len() > 0 {
+		return &gitError{"cat-file", b.stderr.Bytes(), exit}
+	}
+	return fmt.Errorf("git cat-file: %w", err)
 }
 
 func (b *blobReader) read(id string, maxBytes int64) ([]byte, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, err := fmt.Fprintln(b.requests, id); err != nil {
-		return nil, fmt.Errorf("git cat-file: %w", err)
+		return nil, b.failure(err)
 	}
 	header, err := b.replies.ReadString('\n')
 	if err != nil {
-		return nil, fmt.Errorf("git cat-file: %w", err)
+		return nil, b.failure(err)
 	}
 	var size int64
 	if _, err := fmt.Sscanf(header, id+" blob %d", &size); err != nil {
@@ -56,7 +75,27 @@ func (b *blobReader) read(id string, maxBytes int64) ([]byte, error) {
 	return data[:size], nil
 }
 
-func (b *blobReader) close() error {
-	_ = b.requests.Close() // Wait reports any failure
-	return b.cmd.Wait()
+// FetchMissing downloads those of the wanted files that a partial clone lacks. Reading them would start a fetch for each.
+func (t *Tree) FetchMissing(ctx context.Context, isWanted func(path string) bool) error {
+	if _, err := t.git(ctx, "config", "--get-regexp", `^(extensions\.partialclone|remote\..*\.promisor)$`); err != nil {
+		return nil
+	}
+	listing, err := t.git(ctx, "rev-list", "--objects", "--no-walk", "--missing=print", "--quiet", t.id, "--")
+	if err != nil {
+		return err
+	}
+
+	isMissing := grouping.Set(strings.Fields(listing), func(word string) string { return strings.TrimPrefix(word, "?") })
+	var ids strings.Builder
+	for path, e := range t.entries {
+		if isMissing[e.id] && isWanted(path) {
+			ids.WriteString(e.id + "\n")
+		}
+	}
+
+	// Packing fetches all its objects at once, from whichever remote has them.
+	if _, err := t.feed(ctx, ids.String(), "pack-objects", "--stdout", "--quiet", "--window=0"); err != nil {
+		return fmt.Errorf("cannot fetch the files that this partial clone lacks: %w", err)
+	}
+	return nil
 }

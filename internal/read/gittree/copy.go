@@ -3,16 +3,15 @@ package gittree
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
@@ -25,7 +24,7 @@ func List(ctx context.Context, tree input.Tree, top string) ([]string, error) {
 	if revision, isRevision := tree.(*Tree); isRevision && revision.root == top {
 		return revision.Names(), nil
 	}
-	return (&Tree{root: top}).listFiles(ctx, "--cached")
+	return (&Tree{runner: runner{root: top}}).listFiles(ctx, "--cached")
 }
 
 // listFiles returns the sorted absolute paths of the files that are neither in git's index nor ignored, and of those that the
@@ -39,42 +38,37 @@ func (t *Tree) listFiles(ctx context.Context, options ...string) (paths []string
 	return paths, err
 }
 
-// CopyRevision writes the files of the revision to a new directory, and the submodules of the checkout. It returns the
+// CopyRevision writes the files of the tree to a new directory, and the submodules of the checkout. It returns the
 // absolute paths of the files that git could not write, as in a partial clone without a network.
 func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, err error) {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, err
 	}
-	git := func(stdin string, args ...string) error {
-		settings := []string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false"}
-		cmd := t.command(ctx, append(settings, args...)...)
-		// With an index of its own, git leaves the repository as it is.
-		cmd.Env = append(cmd.Env, "GIT_INDEX_FILE="+dir+".index", "GIT_LFS_SKIP_SMUDGE=1")
-		cmd.Stdin = strings.NewReader(stdin)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("git %s: %w: %s", args[0], err, strings.TrimSpace(string(out)))
-		}
-		return nil
-	}
-	if err := git("", "read-tree", t.Commit); err != nil {
+	_ = t.FetchMissing(ctx, func(string) bool { return true }) // the renderers may need none of those
+
+	// A renderer runs anyway, so the filters apply. They may decrypt its files.
+	index := runner{root: t.root, env: t.env}.with("GIT_LFS_SKIP_SMUDGE=1").withIndex(dir + ".index")
+	if _, err := index.git(ctx, "read-tree", t.id); err != nil {
 		return nil, err
 	}
-	if err := git(t.omittedNames(), "update-index", "--force-remove", "-z", "--stdin"); err != nil {
+	omitted := grouping.Map(slices.Sorted(maps.Keys(t.omitted)), t.gitName)
+	slices.Reverse(omitted) // git removes the last entry of its index fastest
+	if _, err := index.feed(ctx, records(omitted), "update-index", "--force-remove", "-z", "--stdin"); err != nil {
 		return nil, err
 	}
-	err = git("", "checkout-index", "--all", "--prefix="+dir+"/")
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 { // it has written all other files
+	_, err = index.git(ctx, "checkout-index", "--all", "--prefix="+dir+"/")
+	if exitCode(err) == 1 { // it has written all other files
 		missing = t.missingIn(dir)
 	}
 	if err != nil && len(missing) == 0 {
 		return nil, err
 	}
-	return missing, t.copyPaths(ctx, dir, t.submodules)
+	return missing, t.copyPaths(ctx, dir, t.notInGit)
 }
 
 func (t *Tree) missingIn(dir string) (paths []string) {
 	for _, path := range t.Names() {
-		if _, err := os.Lstat(filepath.Join(dir, strings.TrimPrefix(path, t.root))); err != nil && !t.entries[path].IsDir() {
+		if _, err := os.Lstat(filepath.Join(dir, strings.TrimPrefix(path, t.root))); err != nil && t.entries[path].id != "" && !t.entries[path].IsDir() {
 			paths = append(paths, path)
 		}
 	}

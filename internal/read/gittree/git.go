@@ -2,15 +2,13 @@
 package gittree
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -42,7 +40,8 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 		return nil, err
 	}
 
-	t.Commit, err = t.commitOf(ctx, revision)
+	t.disarm(ctx)
+	t.id, err = t.commitOf(ctx, revision)
 	if err != nil {
 		return nil, err
 	}
@@ -62,13 +61,10 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 	return t, nil
 }
 
-// Close ends the git process that reads the files.
-func (t *Tree) Close() error { return t.blobs.close() }
+// Close ends the git processes that read the files, and removes the objects of a merge.
+func (t *Tree) Close() error { return errors.Join(t.blobs.close(), t.scratch.close()) }
 
-// safeDirectory matches the command that git suggests for a checkout of another user.
-var safeDirectory = regexp.MustCompile(`git config .*safe\.directory .*`)
-
-// Changes is what the checkout has changed since its merge base with the revision. All names are absolute.
+// Changes is how the new side differs from a tree. All names are absolute.
 type Changes struct {
 	Files       []string          // the tracked ones; may include files that were only touched
 	Untracked   []string          // the files that are neither in git's index nor ignored
@@ -77,7 +73,8 @@ type Changes struct {
 	Omitted     []string          // the files outside a sparse checkout, which are not among Files
 }
 
-// Changes compares the merge base with the checkout. Finding renames reads every deleted file, so it is optional.
+// Changes compares the tree with the checkout or, if it is the Before of a merge, with the After. Finding renames reads every deleted
+// file, so it is optional.
 func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 	renames := "--no-renames"
 	if findRenames {
@@ -89,7 +86,11 @@ func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 		c.Untracked, err = t.listFiles(ctx)
 		return err
 	})
-	out, err := t.git(ctx, "diff-index", "-z", renames, "--ignore-submodules=dirty", t.mergeBase, "--")
+	args := []string{"diff-index", "-z", renames, "--ignore-submodules=dirty", t.id, "--"}
+	if t.after != nil {
+		args = []string{"diff-tree", "-z", renames, "-r", t.id, t.after.id, "--"}
+	}
+	out, err := t.git(ctx, args...)
 	if err := cmp.Or(err, listing.Wait()); err != nil {
 		return Changes{}, err
 	}
@@ -105,30 +106,20 @@ func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 			c.Submodules = append(c.Submodules, t.inCheckout(fields[1]))
 		}
 	}
+	c.Files = slices.DeleteFunc(c.Files, func(path string) bool {
+		_, isUntracked := slices.BinarySearch(c.Untracked, path)
+		return isUntracked && t.entries[path] == nil
+	})
 	t.setOmittedAside(&c)
 	return c, nil
 }
 
 func (t *Tree) inCheckout(name string) string { return filepath.Join(t.root, filepath.FromSlash(name)) }
 
-func (t *Tree) command(ctx context.Context, args ...string) *exec.Cmd {
-	// The settings that came with a stranger's checkout must not start a program.
-	cmd := exec.CommandContext(ctx, "git", append([]string{"-c", "core.fsmonitor=false"}, args...)...)
-	cmd.Dir, cmd.Env = t.root, append(os.Environ(), "GIT_OPTIONAL_LOCKS=0")
-	return cmd
-}
-
-// git returns the output of a command without the final line break.
-func (t *Tree) git(ctx context.Context, args ...string) (string, error) {
-	out, err := t.command(ctx, args...).Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
-		first, _, _ := bytes.Cut(exit.Stderr, []byte("\n"))
-		err = fmt.Errorf("git %s: %s", args[0], bytes.TrimPrefix(first, []byte("fatal: ")))
-		if command := safeDirectory.Find(exit.Stderr); command != nil {
-			err = hint.With(err, "if you trust this checkout, run: "+string(command))
-		}
-	}
-	return strings.TrimSuffix(string(out), "\n"), err
+// gitName is the inverse of inCheckout.
+func (t *Tree) gitName(path string) string {
+	name, _ := filepath.Rel(t.root, path) // both are absolute
+	return filepath.ToSlash(name)
 }
 
 // Abs returns the absolute path of a name, in the form that Changes uses.

@@ -45,7 +45,7 @@ func (t *Tree) checkUnambiguous(ctx context.Context, revision, commit string) er
 }
 
 func (t *Tree) findMergeBase(ctx context.Context, revision string) (string, error) {
-	base, err := t.git(ctx, "merge-base", t.Commit, "HEAD")
+	base, err := t.git(ctx, "merge-base", t.id, "HEAD")
 	switch {
 	case err != nil && t.isShallow(ctx):
 		return "", hint.With(fmt.Errorf("this shallow clone lacks the common ancestor of %q and HEAD", revision), t.howToDeepen(ctx, revision))

@@ -115,13 +115,3 @@ func (t *Tree) setOmittedAside(c *Changes) {
 	c.Files = slices.DeleteFunc(c.Files, t.Omits)
 	maps.DeleteFunc(c.RenamedFrom, func(to, from string) bool { return t.omitted[to] || t.omitted[from] })
 }
-
-// omittedNames lists the omitted paths as git's --stdin takes them with -z.
-func (t *Tree) omittedNames() string {
-	var list strings.Builder
-	for _, path := range slices.Backward(slices.Sorted(maps.Keys(t.omitted))) { // git removes the last entry of its index fastest
-		name, _ := filepath.Rel(t.root, path) // both are absolute
-		list.WriteString(filepath.ToSlash(name) + "\x00")
-	}
-	return list.String()
-}

@@ -30,27 +30,31 @@ const maxLinks = 40
 
 // Tree is an input.Tree with the files of a commit in the place of those in the checkout.
 type Tree struct {
-	Commit string
+	runner
+	id string // of a commit, or of a tree that a merge has made
 
-	mergeBase  string // of Commit and HEAD
-	root, cwd  string
-	disk       input.Tree
-	blobs      *blobReader
-	entries    map[string]*entry // by absolute path
-	untracked  map[string]bool   // ignored files and directories, and submodules, by absolute path
-	submodules []string          // as git names them
-	omitted    map[string]bool   // what a sparse checkout leaves out, by absolute path
-	onDisk     checkout.Scope
+	mergeBase string // of that commit and HEAD
+	cwd       string
+	disk      input.Tree
+	blobs     *blobReader
+	entries   map[string]*entry // by absolute path
+	ignored   string            // as ls-files lists the files and directories
+	untracked map[string]bool   // ignored files and directories, and submodules, by absolute path
+	notInGit  []string          // submodules, and the untracked files that a merge has left on disk, as git names them
+	omitted   map[string]bool   // what a sparse checkout leaves out, by absolute path
+	onDisk    checkout.Scope
+
+	scratch *scratch // set by Merge
+	after   *Tree    // set in the Before of a merge
 }
 
 // entry is a file, link or directory of the commit. It implements fs.FileInfo.
 type entry struct {
-	name, id string
+	name     string
+	id       string // empty for a file that is read from disk
 	mode     fs.FileMode
 	tree     *Tree
 	children []fs.DirEntry
-	// uncommitted reads the content of a file or link that has no id.
-	uncommitted func(maxBytes int64) ([]byte, error)
 }
 
 func (e *entry) Name() string       { return e.name }
@@ -59,9 +63,11 @@ func (e *entry) ModTime() time.Time { return time.Time{} }
 func (e *entry) IsDir() bool        { return e.mode.IsDir() }
 func (e *entry) Sys() any           { return nil }
 
+func (e *entry) isOnDisk() bool { return e.id == "" && !e.IsDir() }
+
 // Size reads the file. Listing the sizes in advance would make a partial clone download every file.
 func (e *entry) Size() int64 {
-	if e.IsDir() {
+	if e.IsDir() || e.isOnDisk() { // Stat asks the disk
 		return 0
 	}
 	data, _ := e.read(input.DefaultMaxBytes) // ReadFile reports the error
@@ -70,31 +76,51 @@ func (e *entry) Size() int64 {
 
 // read returns the content of a file, or the target of a link.
 func (e *entry) read(maxBytes int64) ([]byte, error) {
-	if e.uncommitted != nil {
-		return e.uncommitted(maxBytes)
-	}
 	return e.tree.blobs.read(e.id, maxBytes)
 }
 
 // list fills the entries and the untracked paths.
 func (t *Tree) list(ctx context.Context) error {
-	var ignored string
 	var listing errgroup.Group
 	listing.Go(func() (err error) {
-		ignored, err = t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+		t.ignored, err = t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
 		return err
 	})
 	if err := cmp.Or(t.listCommit(ctx), listing.Wait()); err != nil {
 		return err
 	}
-	for name := range strings.FieldsFuncSeq(ignored, isNUL) {
-		t.untracked[t.inCheckout(name)] = true
-	}
+	t.markIgnored()
 	return nil
 }
 
+func (t *Tree) markIgnored() {
+	for name := range strings.FieldsFuncSeq(t.ignored, isNUL) {
+		t.untracked[t.inCheckout(name)] = true
+	}
+}
+
+// sibling returns another commit or tree in the place of the same checkout.
+func (t *Tree) sibling(ctx context.Context, id string, git runner, blobs *blobReader) (*Tree, error) {
+	other := &Tree{runner: git, id: id, mergeBase: t.mergeBase, cwd: t.cwd, disk: t.disk, blobs: blobs, ignored: t.ignored}
+	if err := other.listCommit(ctx); err != nil {
+		return nil, err
+	}
+	other.markIgnored()
+	return other, other.OmitSparse(ctx)
+}
+
+// addFromDisk lists a file of the checkout that git does not have, with the directories around it.
+func (t *Tree) addFromDisk(path string, mode fs.FileMode) {
+	dir := filepath.Dir(path)
+	if t.entries[dir] == nil {
+		t.addFromDisk(dir, fs.ModeDir)
+	}
+	e, parent := &entry{name: filepath.Base(path), mode: mode}, t.entries[dir]
+	t.entries[path], parent.children = e, append(parent.children, fs.FileInfoToDirEntry(e))
+}
+
 func (t *Tree) listCommit(ctx context.Context) error {
-	listing, err := t.git(ctx, "ls-tree", "-r", "-t", "-z", t.Commit)
+	listing, err := t.git(ctx, "ls-tree", "-r", "-t", "-z", t.id)
 	if err != nil {
 		return err
 	}
@@ -110,7 +136,7 @@ func (t *Tree) listCommit(ctx context.Context) error {
 		switch words[0] {
 		case submoduleMode:
 			t.untracked[path] = true
-			t.submodules = append(t.submodules, name)
+			t.notInGit = append(t.notInGit, name)
 			continue
 		case directoryMode:
 			e.mode = fs.ModeDir
@@ -217,6 +243,9 @@ func (t *Tree) find(name string) (path string, e *entry, err error) {
 		return path, nil, err
 	}
 	e = t.entries[path]
+	if e != nil && e.isOnDisk() {
+		return path, nil, nil
+	}
 	if e == nil && t.tracks(path) {
 		return path, nil, fs.ErrNotExist
 	}

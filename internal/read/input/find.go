@@ -205,8 +205,13 @@ func (f *finder) walkReal(ctx context.Context, dir, realDir string, seen map[str
 
 func (f *finder) excluded(name string) bool { return f.Exclude != nil && f.Exclude(name) }
 
+// HasExtension reports whether a name ends like the files that a walk over a directory reads.
+func HasExtension(name string) bool {
+	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
+}
+
 func (f *finder) wanted(name string) bool {
-	return slices.Contains(extensions, strings.ToLower(path.Ext(name))) || Match(f.Include, name) ||
+	return HasExtension(name) || Match(f.Include, name) ||
 		Match([]string{"*{clusters,endpoints}*.txt"}, name) // saved from /clusters or istioctl
 }
 

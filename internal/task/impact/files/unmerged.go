@@ -31,8 +31,8 @@ func ReviewUnmerged(report *result.Report, before, after side.Side, c *match.Che
 		report.Results = append(report.Results, r)
 	}
 
-	if c.Unmerged.IsRendered {
-		review(base, "", "has changes that this branch lacks, and that the renderings do not include")
+	if c.Unmerged.HasOldGit {
+		review(base, "", "has commits that this branch lacks, and merging them needs git 2.38 or later")
 	}
 	for _, name := range relevantConflicts(before, after, c) {
 		review(name, name, "conflicts with "+base+", so the result of the merge is unknown")
@@ -46,12 +46,13 @@ func relevantConflicts(before, after side.Side, c *match.Checkout) []string {
 	}
 
 	evaluated := evaluatedFiles(slices.Concat(before.Files, after.Files))
+	renderings := slices.Concat(before.Workspace.Renderings(), after.Workspace.Renderings())
 	configures := func(s side.Side, name string) bool {
 		text, _ := s.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes) // one side may lack it
 		return configuresProxy(text)
 	}
 	return slices.DeleteFunc(slices.Clone(c.Unmerged.Conflicts), func(name string) bool {
-		isRead := evaluated[workspace.AbsPath(name)] || c.IsSetting(name)
+		isRead := evaluated[workspace.AbsPath(name)] || c.IsSetting(name) || renderings.Use(name)
 		isConfiguration := c.InScope(name) && (configures(before, name) || configures(after, name))
 		return !isRead && !isConfiguration
 	})

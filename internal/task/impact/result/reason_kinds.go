@@ -85,7 +85,7 @@ const (
 	ReasonReferencedFile = "referenced-file"
 	// REVIEW: a git submodule changed, and its files are not compared.
 	ReasonSubmodule = "submodule"
-	// REVIEW with `--base`: a file of configuration conflicts with the base, or you use `--render` and the base has changes that
+	// REVIEW with `--base`: a file of configuration conflicts with the base, or git is older than 2.38 and the base has commits that
 	// your branch lacks. Merge the base, or rebase onto it.
 	ReasonUnmerged = "unmerged"
 	// REVIEW: configuration moves to another directory, key, ConfigMap or Secret, or pods mount other configuration.

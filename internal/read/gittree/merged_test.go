@@ -1,6 +1,7 @@
 package gittree_test
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"strings"
@@ -39,14 +40,14 @@ func fork(t *testing.T, original, onMain, onBranch map[string]string) {
 	apply(t, onBranch)
 }
 
-func mergeIntoMain(t *testing.T) (gittree.Merge, error) {
+func mergeIntoMain(t *testing.T) gittree.Merge {
 	t.Helper()
-	tip := open(t, "main")
-	ancestor, err := tip.Ancestor(t.Context())
+	merge, err := open(t, "main").Merge(t.Context(), func(path string) bool { return !strings.HasSuffix(path, ".log") })
+	if errors.Is(err, gittree.ErrOldGit) {
+		t.Skip(err)
+	}
 	must(t, err)
-	changes, err := tip.Changes(t.Context(), false)
-	must(t, err)
-	return tip.Merge(t.Context(), ancestor, changes)
+	return merge
 }
 
 func TestMerge(t *testing.T) {
@@ -76,57 +77,94 @@ func TestMerge(t *testing.T) {
 	before, after := map[string]string{}, map[string]string{}
 	var conflicts []string
 	for _, tt := range tests {
+		own := func(text string) string { // or git would take one file for another that was renamed
+			if text == deleted || text == missing {
+				return text
+			}
+			return text + tt.name
+		}
 		for i, text := range []string{tt.original, tt.onMain, tt.onBranch} {
 			if text != "" {
-				versions[i][tt.name] = text
+				versions[i][tt.name] = own(text)
 			}
 		}
-		before[tt.name], after[tt.name] = tt.before, tt.after
+		before[tt.name], after[tt.name] = own(tt.before), own(tt.after)
 		if strings.HasPrefix(tt.name, "conflict/") {
 			conflicts = append(conflicts, tt.name)
 		}
 	}
 	fork(t, versions[0], versions[1], versions[2])
-	objects := git(t, "count-objects")
 
-	merge, err := mergeIntoMain(t)
-	must(t, err)
+	merge := mergeIntoMain(t)
 	checkContent(t, merge.Before, before)
 	checkContent(t, merge.After, after)
 	if diff := cmp.Diff(conflicts, grouping.Map(merge.Conflicts, merge.After.Rel)); diff != "" {
 		t.Errorf("conflicts (-want +got):\n%s", diff)
-	}
-	if now := git(t, "count-objects"); now != objects {
-		t.Errorf("the repository had %s, and now has %s", objects, now)
 	}
 }
 
 func TestMergeListsDirectories(t *testing.T) {
 	fork(t, map[string]string{"d/kept": "a", "d/gone/file": "a"},
 		map[string]string{"d/main/file": "a"},
-		map[string]string{"d/branch": "a", "d/gone/file": deleted})
+		map[string]string{"d/branch": "b", "d/gone/file": deleted, "d/logs/new.log": "c"})
 
-	merge, err := mergeIntoMain(t)
-	must(t, err)
+	merge := mergeIntoMain(t)
+	checkContent(t, merge.After, map[string]string{"d/logs/new.log": "c"})
 	entries, err := merge.After.ReadDir("d")
 	must(t, err)
-	if diff := cmp.Diff([]string{"- branch", "- kept", "d main/"}, grouping.Map(entries, fs.FormatDirEntry)); diff != "" {
+	if diff := cmp.Diff([]string{"- branch", "- kept", "d logs/", "d main/"}, grouping.Map(entries, fs.FormatDirEntry)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
-func TestMergeRefusesAFileOverADirectory(t *testing.T) {
-	fork(t, nil, map[string]string{"web/eds": "a"}, map[string]string{"web": "a"})
-	if _, err := mergeIntoMain(t); err == nil || !strings.Contains(err.Error(), "cannot merge web: ") {
-		t.Errorf("got the error %v", err)
+func TestConflictsOfMovedFiles(t *testing.T) {
+	const original, main, branch = "1\n2\n3\n4\n5\n6\nold\n", "1\n2\n3\n4\n5\n6\nmain\n", "1\n2\n3\n4\n5\n6\ntopic\n"
+	type files = map[string]string
+	for name, c := range map[string]struct{ onMain, onBranch, before, after files }{
+		"moved on main":       {files{"a": deleted, "b": main}, files{"a": branch}, files{"a": missing, "b": original}, files{"a": missing, "b": branch}},
+		"moved on the branch": {files{"a": main}, files{"a": deleted, "b": branch}, files{"a": original, "b": missing}, files{"a": missing, "b": branch}},
+		"moved and deleted":   {files{"a": deleted, "b": original}, files{"a": deleted}, files{"b": original}, files{"a": missing, "b": missing}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fork(t, files{"a": original}, c.onMain, c.onBranch)
+			merge := mergeIntoMain(t)
+			checkContent(t, merge.Before, c.before)
+			checkContent(t, merge.After, c.after)
+			if diff := cmp.Diff([]string{merge.After.Abs("b")}, merge.Conflicts); diff != "" {
+				t.Errorf("conflicts (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
 
-func TestNoAncestorIfHeadContainsTheRevision(t *testing.T) {
+func TestAFileInThePlaceOfADirectory(t *testing.T) {
+	fork(t, map[string]string{"docs/a": "a"}, map[string]string{"web/eds": "b"}, map[string]string{"web": "c"})
+	must(t, os.RemoveAll("docs"))
+	must(t, os.Symlink(".", "docs"))
+
+	merge := mergeIntoMain(t)
+	checkContent(t, merge.After, map[string]string{"docs/web/eds": "b"})
+	if len(merge.Conflicts) != 1 {
+		t.Errorf("got the conflicts %q, want one for web", merge.Conflicts)
+	}
+}
+
+func TestAResolvedConflictCountsBeforeItIsCommitted(t *testing.T) {
+	fork(t, map[string]string{"a": "old"}, map[string]string{"a": "main"}, map[string]string{"a": "topic"})
+	commit(t)
+	git(t, "merge", "--no-commit", "--strategy=ours", "main")
+	write(t, "a", "resolved")
+
+	merge := mergeIntoMain(t)
+	checkContent(t, merge.Before, map[string]string{"a": "main"})
+	checkContent(t, merge.After, map[string]string{"a": "resolved"})
+}
+
+func TestNotAheadIfHeadContainsTheRevision(t *testing.T) {
 	enterRepository(t, nil)
 	commit(t)
-	if ancestor, err := open(t, "HEAD~").Ancestor(t.Context()); ancestor != nil || err != nil {
-		t.Errorf("got %v, %v", ancestor, err)
+	if open(t, "HEAD~").IsAhead() {
+		t.Error("the parent of HEAD is ahead of it")
 	}
 }
 
