@@ -1,0 +1,258 @@
+package kustomize_test
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/checkout"
+	"github.com/edsctl/edsctl/internal/read/input"
+)
+
+// files has texts by path. A path that ends in a slash is the kustomization of that directory, and "-> X" is a link.
+type files map[string]string
+
+type project struct {
+	root   string
+	builds map[string]*kustomize.Build
+}
+
+func evaluate(t *testing.T, layers ...files) project {
+	t.Helper()
+	p := project{root: filepath.Join(checkout.RealPath(t.TempDir()), "checkout"), builds: map[string]*kustomize.Build{}}
+	all := files{}
+	for _, layer := range layers {
+		maps.Copy(all, layer)
+	}
+
+	var names []string
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		path := filepath.Join(p.root, name)
+		if strings.HasSuffix(name, "/") {
+			path = filepath.Join(path, "kustomization.yaml")
+		}
+		err := os.MkdirAll(filepath.Dir(path), 0o700)
+		if target, isLink := strings.CutPrefix(all[name], "-> "); err == nil && isLink {
+			err = os.Symlink(target, path)
+		} else if err == nil {
+			err = os.WriteFile(path, []byte(all[name]), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasPrefix(name, "../") {
+			names = append(names, path)
+		}
+	}
+
+	reader := kustomize.NewReader(kustomize.Options{Tree: input.Disk(nil), Checkout: func(string) string { return p.root }})
+	for _, b := range reader.Builds(names) {
+		p.builds[p.relative(b.Dir)] = b
+	}
+	return p
+}
+
+func (p project) relative(path string) string { return strings.TrimPrefix(path, p.root+"/") }
+
+func (p project) place(at kustomize.Place) string {
+	return strings.TrimSuffix(fmt.Sprintf("%s:%d", p.relative(at.File), at.Span.Start.Line), ":0")
+}
+
+// keys lists the keys of a build with their places, and marks the objects that are partial or have edits.
+func (p project) keys(dir string) string {
+	var words []string
+	for _, o := range p.builds[dir].Maps() {
+		words = append(words, o.Ref()+strings.Repeat("?", len(o.Edits))+map[bool]string{true: "+"}[o.IsPartial]+":")
+		for _, key := range o.Keys() {
+			words = append(words, key.Name+"="+p.place(key.Place))
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+func (p project) problems(dir string) string {
+	var lines []string
+	for _, problem := range p.builds[dir].Problems {
+		lines = append(lines, p.place(problem.Place)+": "+problem.Message)
+	}
+	return strings.Join(lines, "\n")
+}
+
+const (
+	onBase    = "resources: [../base]\n"
+	mergesA   = "configMapGenerator: [{name: m, behavior: merge, files: [a]}]\n"
+	component = "kind: Component\n"
+	mapHead   = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: m}\n"
+	target    = "target: {kind: ConfigMap, name: m}"
+)
+
+func base() files {
+	return files{"base/": "configMapGenerator: [{name: m, files: [a, b]}]", "base/a": "", "base/b": "", "top/a": "", "c/a": ""}
+}
+
+var keyTests = []struct {
+	name string
+	more files
+	want string
+}{
+	{"unchanged", files{"top/": onBase}, "m: a=base/a b=base/b"},
+	{"merge", files{"top/": onBase + mergesA}, "m: a=top/a b=base/b"},
+	{"replace", files{"top/": onBase + "configMapGenerator: [{name: m, behavior: replace, files: [b=a]}]"}, "m: b=top/a"},
+	{"literal", files{"top/": onBase + "configmapgenerator: [{name: m, behavior: merge, literals: [a=1]}]"}, "m: a=top/kustomization.yaml:2 b=base/b"},
+	{"renamed", files{"top/": onBase + "namespace: n\nnamePrefix: p-\nnameSuffix: -s"}, "n/p-m-s: a=base/a b=base/b"},
+	{"earlier name", files{"mid/": onBase + "namespace: n\nnamePrefix: p-", "top/": "resources: [../mid]\n" + mergesA}, "n/p-m: a=top/a b=base/b"},
+	{"component after generator", files{"c/": component + mergesA, "top/": onBase + mergesA + "components: [../c]"}, "m: a=c/a b=base/b"},
+	{"patch after component", files{
+		"c/": component + mergesA, "top/": onBase + "components: [../c]\npatches: [{path: p.yaml}]", "top/p.yaml": mapHead + "data: {a: x}",
+	}, "m: a=top/p.yaml:4 b=base/b"},
+	{"inline patch", files{"top/": onBase + "patches:\n- patch: |\n    kind: ConfigMap\n    metadata: {name: m}\n    data:\n      a: x\n      b: null"},
+		"m: a=top/kustomization.yaml:7"},
+	{"replaced data", files{"top/": onBase + "patchesStrategicMerge: [p.yaml]", "top/p.yaml": mapHead + "data: {$patch: replace, c: x}"}, "m: c=top/p.yaml:4"},
+	{"deleted", files{"top/": onBase + "patches: [{path: p.yaml}]", "top/p.yaml": mapHead + "$patch: delete"}, ""},
+	{"JSON patch", files{
+		"top/": onBase + "patches: [{path: p.yaml, " + target + "}]", "top/p.yaml": "- {op: remove, path: /data/a}\n- {op: add, path: /data/c~0, value: x}",
+	}, "m: b=base/b c~=top/p.yaml:2"},
+	{"other target", files{"top/": onBase + "patches: [{patch: '[{op: remove, path: /data}]', target: {name: 'm.+'}}]"}, "m: a=base/a b=base/b"},
+	{"move", files{"top/": onBase + "patches: [{patch: '[{op: move, from: /data/a, path: /data/b}]', " + target + "}]"}, "m?: a=base/a b=base/b"},
+	{"label selector", files{"top/": onBase + "patches: [{patch: '[{op: remove, path: /data}]', target: {labelSelector: a=b}}]"}, "m?: a=base/a b=base/b"},
+	{"remote base", files{"top/": "resources: ['https://example.invalid/base']\n" + mergesA}, "m+: a=top/a"},
+	{"absent secret", files{"top/": "secretGenerator: [{name: s, files: [key], envs: [x.env]}]"}, "s: key=top/kustomization.yaml:1"},
+	{"link", files{"top/Kustomization": "resources: [shared]", "top/shared": "-> ../base"}, "m: a=base/a b=base/b"},
+	{"stringData", files{"top/": "resources: [s.yaml]", "top/s.yaml": "kind: Secret\nmetadata: {name: s}\nstringData: {a: x}\ndata: {a: eQ==}"}, "s: a=top/s.yaml:3"},
+	{"collection", files{"x/": onBase + "namespace: x", "y/": onBase + "namespace: y", "top/": "resources: [../x, ../y]"},
+		"x/m: a=base/a b=base/b y/m: a=base/a b=base/b"},
+}
+
+func TestKeys(t *testing.T) {
+	t.Parallel()
+	for _, tt := range keyTests {
+		p := evaluate(t, base(), tt.more)
+		if got := p.keys("top") + p.problems("top"); got != tt.want {
+			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
+		}
+		if got := p.keys("base"); got != "m: a=base/a b=base/b" {
+			t.Errorf("%s: the base has become %q", tt.name, got)
+		}
+	}
+}
+
+func TestProblems(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		onBase + "\tnamespace: a":                    "top/kustomization.yaml:2: YAML syntax error",
+		"resources: ../base":                         "top/kustomization.yaml:1: resources must be a list",
+		"resources: [../broken]":                     "broken/kustomization.yaml:1: a kustomization must be a mapping",
+		"\nresources: [.]":                           "top/kustomization.yaml:2: the kustomization includes itself",
+		"components: [../loop]":                      "loop/kustomization.yaml:2: the kustomization includes itself",
+		"resources: [../gone]":                       `top/kustomization.yaml:1: "../gone" cannot be read: no such file`,
+		"resources: [../../outside]":                 `top/kustomization.yaml:1: "../../outside" cannot be read: it is outside the checkout`,
+		"configMapGenerator: [{files: [out/token]}]": `top/kustomization.yaml:1: "out/token" cannot be read: it is outside the checkout`,
+		"patches: [{path: ../.git/config}]":          `top/kustomization.yaml:1: "../.git/config" cannot be read: it is outside the checkout`,
+		mergesA:                                      "top/kustomization.yaml:1: ConfigMap m does not exist",
+		onBase + "configMapGenerator: [{name: m}]":   "top/kustomization.yaml:2: ConfigMap m exists already",
+		"resources: [../base, ../base]":              "top/kustomization.yaml:1: ConfigMap m is defined twice",
+		"components: [../base]":                      "top/kustomization.yaml:1: the directory has no Component",
+		"patches: [{path: p.yaml}]":                  "top/p.yaml:1: the patch of ConfigMap m matches no object",
+	} {
+		p := evaluate(t, base(), files{
+			"top/": text, "top/p.yaml": mapHead, "top/out": "-> ../../outside", "broken/": "[]", "loop/": component + "components: [.]",
+			"../outside/": "", "../outside/token": "", ".git/config": "",
+		})
+		if got := p.problems("top"); !strings.HasPrefix(got, want) || strings.Contains(got, "\n") {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestInclusionAndHistory(t *testing.T) {
+	t.Parallel()
+	p := evaluate(t, base(), files{
+		"c/": component + onBase + "configMapGenerator: [{name: m, behavior: replace, files: [a]}]", "top/": "components: [../c]",
+	})
+	top, below := p.builds["top"], p.builds["base"]
+	if len(p.builds) != 2 || top.IsIncluded || !below.IsIncluded || !slices.Equal(top.Includes, []*kustomize.Build{below}) {
+		t.Errorf("got the builds %+v", p.builds)
+	}
+
+	was := below.Maps()[0].Keys()
+	if top.Maps()[0].Keys()[0].Replaces != was[0] || !slices.Equal(top.Removed, was[1:]) {
+		t.Errorf("got %s, after removing %v", p.keys("top"), top.Removed)
+	}
+}
+
+func TestMounts(t *testing.T) {
+	t.Parallel()
+	const head = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: d}\nspec:\n template:\n  spec:\n"
+	p := evaluate(t, base(), files{
+		"base/": "resources: [d.yaml]\nconfigMapGenerator: [{name: m, files: [a, b]}]",
+		"base/d.yaml": head + "   containers: [{name: c, volumeMounts: [{name: v, mountPath: /etc}, {name: v, mountPath: /one, subPath: b}]}]\n" +
+			"   volumes: [{name: v, configMap: {name: m}}]",
+		"x/": onBase + "namePrefix: x-",
+		"y/": onBase + "namePrefix: y-\npatches: [{path: p.yaml}]\nsecretGenerator: [{name: s}]",
+		"y/p.yaml": head + "   containers: [{name: c, volumeMounts: [{name: w, mountPath: /one}]}]\n" +
+			"   volumes: [{name: w, projected: {sources: [{secret: {name: s, items: [{key: k, path: p}]}}]}}]",
+		"top/": "resources: [../x, ../y]",
+	})
+
+	var got []string
+	for _, o := range p.builds["top"].Objects {
+		for _, m := range o.Mounts {
+			got = append(got, fmt.Sprintf("%s %s %s[%s]", o.Name, m.Path, m.Object.Name, m.Key))
+		}
+	}
+	if want := []string{"x-d /etc x-m[]", "x-d /one x-m[b]", "y-d /etc y-m[]", "y-d /one/p y-s[k]"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestDoublingIsRefused(t *testing.T) {
+	t.Parallel()
+	const depth = 40
+	builds, components := files{"0/": onBase}, files{"0/": component, "top/": fmt.Sprintf("components: [../%d]", depth)}
+	builds["top/"] = fmt.Sprintf("resources: [../%d]", depth)
+	for i := range depth {
+		builds[fmt.Sprintf("a%d/", i)] = fmt.Sprintf("resources: [../%d]\nnamePrefix: a", i)
+		builds[fmt.Sprintf("b%d/", i)] = fmt.Sprintf("resources: [../%d]\nnamePrefix: b", i)
+		builds[fmt.Sprintf("%d/", i+1)] = fmt.Sprintf("resources: [../a%d, ../b%[1]d]", i)
+		components[fmt.Sprintf("%d/", i+1)] = component + fmt.Sprintf("components: [../%d, ../%[1]d]", i)
+	}
+
+	for _, layout := range []files{builds, components} {
+		if b := evaluate(t, base(), layout).builds["top"]; len(b.Problems) != 1 || b.Problems[0].Kind != kustomize.TooLarge {
+			t.Errorf("got %d objects and the problems %v", len(b.Objects), b.Problems)
+		}
+	}
+}
+
+func FuzzBuild(f *testing.F) {
+	for _, tt := range keyTests {
+		f.Add(tt.more["top/"], tt.more["c/"], tt.more["top/p.yaml"])
+	}
+	f.Add("resources: [../base, .]\nreplacements: [{targets: [{select: {name: '('}}]}]\ntransformers: [p.yaml, ../c]", "", "kind: X")
+
+	f.Fuzz(func(t *testing.T, top, other, patch string) {
+		p := evaluate(t, base(), files{"top/": "#\n" + top, "c/": "#\n" + other, "top/p.yaml": "#\n" + patch, "../outside/a": ""})
+		for dir, b := range p.builds {
+			for _, entry := range b.Listed {
+				if !checkout.Contains(p.root, entry.Path) {
+					t.Errorf("%s lists %s", dir, entry.Path)
+				}
+			}
+			for _, o := range b.Maps() {
+				for _, key := range o.Keys() {
+					if !checkout.Contains(p.root, key.File) {
+						t.Errorf("%s has a key from %q", dir, key.File)
+					}
+				}
+			}
+		}
+		if b := p.builds["base"]; b.Problems == nil && p.keys("base") != "m: a=base/a b=base/b" {
+			t.Errorf("the base has become %q", p.keys("base"))
+		}
+	})
+}

@@ -1,0 +1,145 @@
+package kustomize
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"strings"
+
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/k8s"
+)
+
+// generator is an entry of configMapGenerator or secretGenerator. The keys of its env files are left out, because a value
+// of one line is no configuration file.
+type generator struct {
+	id       k8s.ID
+	at       Place
+	behavior string
+	keys     []*Key
+}
+
+func (p *parser) readGenerators(root document.Node) {
+	for _, n := range items(root, "configMapGenerator") {
+		p.readGenerator(n, kindConfigMap)
+	}
+	for _, n := range items(root, "secretGenerator") {
+		p.readGenerator(n, kindSecret)
+	}
+}
+
+func (p *parser) readGenerator(n document.Node, kind string) {
+	id := k8s.ID{Kind: kind, Namespace: field(n, "namespace").Text(), Name: field(n, "name").Text()}
+	g := generator{id: id, at: p.placeOf(n), behavior: field(n, "behavior").Text()}
+
+	for _, literal := range items(n, "literals") {
+		name, text, _ := strings.Cut(literal.Text(), "=")
+		key := &Key{Name: name, Form: Literal, Place: p.placeOf(literal), Owner: id, Value: literal, Text: unquote(text), section: sectionData}
+		g.keys = append(g.keys, key)
+	}
+	for _, source := range items(n, "files") {
+		g.keys = append(g.keys, p.fileKey(source, id))
+	}
+
+	p.listOptional(append(items(n, "envs"), field(n, "env"))...)
+	p.k.generators = append(p.k.generators, g)
+}
+
+// fileKey returns the key for an entry of the form [KEY=]PATH.
+func (p *parser) fileKey(source document.Node, owner k8s.ID) *Key {
+	name, path, hasName := strings.Cut(source.Text(), "=")
+	if !hasName {
+		name, path = filepath.Base(name), name
+	}
+
+	key := &Key{Name: name, Form: WholeFile, Owner: owner, section: sectionData}
+	entry, err := p.listFile(path, Content)
+	if err == nil {
+		key.File = entry.Path
+		return key
+	}
+
+	key.Form = Unknown
+	key.Place = p.placeOf(source)
+	isAbsentSecret := owner.Kind == kindSecret && errors.Is(err, fs.ErrNotExist) // only the deploying machine has it
+	if !isAbsentSecret {
+		p.reportUnreadable(source, path, err)
+	}
+	return key
+}
+
+func unquote(text string) string {
+	isQuoted := len(text) >= 2 && text[0] == text[len(text)-1] && strings.ContainsAny(text[:1], `"'`)
+	if isQuoted {
+		return text[1 : len(text)-1]
+	}
+	return text
+}
+
+func (e *evaluation) generate(g generator) {
+	found := e.find(g.id)
+	changesEarlier := g.behavior == "merge" || g.behavior == "replace"
+
+	switch {
+	case len(found) > 1:
+		e.report(g.at, Conflict, "%s matches %d objects", g.id, len(found))
+	case len(found) == 1 && !changesEarlier:
+		e.report(g.at, Conflict, "%s exists already, so its behavior must be merge or replace", g.id)
+	case len(found) == 1 && g.behavior == "replace":
+		found[0].Edits = nil
+		found[0].IsPartial = false
+		e.replaceKeys(found[0], g.keys, func(*Key) bool { return true })
+	case len(found) == 1:
+		e.setKeys(found[0], g.keys)
+	default:
+		if changesEarlier && !e.HasGaps {
+			e.report(g.at, Conflict, "%s does not exist, so its behavior cannot be %s", g.id, g.behavior)
+		}
+		o := newObject(g.id, g.at)
+		o.IsPartial = g.behavior == "merge"
+		e.setKeys(o, g.keys)
+		e.add(o, g.at)
+	}
+}
+
+// setKeys adds keys to an object, in place of those with the same names.
+func (e *evaluation) setKeys(o *Object, keys []*Key) {
+	if !e.spend(len(o.keys) + len(keys)) {
+		return
+	}
+
+	all := make(map[slot]*Key, len(o.keys)+len(keys)) // the builds below share the old map
+	maps.Copy(all, o.keys)
+	for _, key := range keys {
+		all[key.slot()] = key.replacing(all[key.slot()])
+	}
+	o.keys = all
+}
+
+// removeKeys removes the keys for which a function is true.
+func (e *evaluation) removeKeys(o *Object, isRemoved func(*Key) bool) {
+	if !e.spend(len(o.keys)) {
+		return
+	}
+
+	kept := map[slot]*Key{}
+	for _, key := range o.allKeys() {
+		if isRemoved(key) {
+			e.Removed = append(e.Removed, key)
+		} else {
+			kept[key.slot()] = key
+		}
+	}
+	o.keys = kept
+}
+
+// replaceKeys sets keys, and removes the other ones for which isReplaced is true.
+func (e *evaluation) replaceKeys(o *Object, keys []*Key, isReplaced func(*Key) bool) {
+	isSet := map[slot]bool{}
+	for _, key := range keys {
+		isSet[key.slot()] = true
+	}
+	e.removeKeys(o, func(key *Key) bool { return isReplaced(key) && !isSet[key.slot()] })
+	e.setKeys(o, keys)
+}

@@ -1,0 +1,138 @@
+package kustomize
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/k8s"
+)
+
+// Mount is a place at which a container sees a ConfigMap or Secret, or one of its keys. It follows from the workload's manifest
+// and its strategic merge patches.
+type Mount struct {
+	Container string
+	// Path is the directory with all keys, or the file of Key.
+	Path   string
+	Object *Object
+	Key    string
+}
+
+// podSpec returns the spec of the pods in a workload of some kind, or in a patch of one.
+func podSpec(kind string, object document.Node) document.Node {
+	switch kind {
+	case "Pod":
+		return k8s.Child(object, "spec")
+	case "CronJob":
+		return k8s.Child(object, "spec", "jobTemplate", "spec", "template", "spec")
+	}
+	return k8s.Child(object, "spec", "template", "spec")
+}
+
+func (e *evaluation) resolveMounts() {
+	byName := map[k8s.ID][]*Object{}
+	for _, o := range e.Maps() {
+		for _, id := range o.ids {
+			for _, namespace := range []string{o.Namespace, anyNamespace} {
+				key := k8s.ID{Kind: id.Kind, Namespace: namespace, Name: id.Name}
+				byName[key] = append(byName[key], o)
+			}
+		}
+	}
+
+	for _, o := range e.Objects {
+		o.Mounts = mountsOf(o.pods, func(kind, name string) *Object { return o.referent(byName, kind, name) })
+	}
+}
+
+const anyNamespace = "*"
+
+// referent returns the object that a workload means by a name. Of several that have had the name, that is the one which was
+// renamed with the workload.
+func (o *Object) referent(byName map[k8s.ID][]*Object, kind, name string) *Object {
+	candidates := byName[k8s.ID{Kind: kind, Namespace: o.Namespace, Name: name}]
+	if len(candidates) == 0 {
+		candidates = byName[k8s.ID{Kind: kind, Namespace: anyNamespace, Name: name}]
+	}
+
+	var found *Object
+	for _, c := range candidates {
+		if c.MayShareNamespace(o.ID) && (found == nil || c.affixes == o.affixes && found.affixes != o.affixes) {
+			found = c
+		}
+	}
+	return found
+}
+
+// mountPoint is where a container has a volume.
+type mountPoint struct{ container, path string }
+
+// mountsOf returns the mounts of a pod's spec and its patches. As Kubernetes does, it merges volumes by name, and mounts by path.
+func mountsOf(pods []document.Node, referent func(kind, name string) *Object) (mounts []Mount) {
+	volumes := map[string]document.Node{}
+	points := map[mountPoint]document.Node{}
+	for _, pod := range pods {
+		for _, volume := range items(pod, "volumes") {
+			mergeItem(volumes, k8s.Text(volume, "name"), volume)
+		}
+		for _, container := range items(pod, "initContainers", "containers") {
+			for _, mount := range items(container, "volumeMounts") {
+				mergeItem(points, mountPoint{k8s.Text(container, "name"), k8s.Text(mount, "mountPath")}, mount)
+			}
+		}
+	}
+
+	inOrder := func(a, b mountPoint) int {
+		return cmp.Or(cmp.Compare(a.container, b.container), cmp.Compare(a.path, b.path))
+	}
+	for _, point := range slices.SortedFunc(maps.Keys(points), inOrder) {
+		subPath := k8s.Text(points[point], "subPath")
+		for _, m := range contentsOf(volumes[k8s.Text(points[point], "name")], referent) {
+			m.Container = point.container
+			switch {
+			case subPath == "":
+				m.Path = path.Join(point.path, m.Path)
+			case m.Key == "" || m.Path == subPath:
+				m.Path, m.Key = path.Clean(point.path), cmp.Or(m.Key, subPath)
+			default:
+				continue
+			}
+			mounts = append(mounts, m)
+		}
+	}
+	return mounts
+}
+
+func mergeItem[K comparable](all map[K]document.Node, key K, item document.Node) {
+	if k8s.Text(item, patchDirective) == "delete" {
+		delete(all, key)
+	} else {
+		all[key] = item
+	}
+}
+
+// contentsOf returns what a volume holds, with paths that are relative to it.
+func contentsOf(volume document.Node, referent func(kind, name string) *Object) (contents []Mount) {
+	for _, source := range append(items(k8s.Child(volume, "projected"), "sources"), volume) {
+		kind, reference := kindConfigMap, k8s.Child(source, "configMap")
+		if !reference.IsValid() {
+			kind, reference = kindSecret, k8s.Child(source, "secret")
+		}
+
+		o := referent(kind, cmp.Or(k8s.Text(reference, "name"), k8s.Text(reference, "secretName")))
+		if o == nil {
+			continue
+		}
+
+		selected := items(reference, "items")
+		if len(selected) == 0 {
+			contents = append(contents, Mount{Object: o})
+		}
+		for _, item := range selected {
+			contents = append(contents, Mount{Path: k8s.Text(item, "path"), Object: o, Key: k8s.Text(item, "key")})
+		}
+	}
+	return contents
+}

@@ -1,0 +1,150 @@
+package kustomize
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/k8s"
+)
+
+const (
+	kindConfigMap = "ConfigMap"
+	kindSecret    = "Secret"
+
+	sectionData   = "data"
+	sectionBinary = "binaryData"
+	sectionString = "stringData"
+)
+
+// sections returns the fields that hold keys.
+func sections() []string { return []string{sectionData, sectionBinary, sectionString} }
+
+// Object is a Kubernetes object in one build.
+type Object struct {
+	// ID has the namespace and name that the build gives, without the hash of a generator.
+	k8s.ID
+	// Place is that of its manifest or generator.
+	Place
+	// Node is the object as its manifest has it. It is invalid for a generated one.
+	Node document.Node
+	// Edits may change the object, but were not applied, or only to its Mounts.
+	Edits []*Edit
+	// IsPartial is set if it changes an object that is unknown, such as one of a remote base, and so may have more keys.
+	IsPartial bool
+	// Mounts are the ConfigMaps and Secrets of the build that a workload's containers see.
+	Mounts []Mount
+
+	ids     []k8s.ID // all that it has had, by any of which a generator or patch finds it
+	affixes string   // the prefixes and suffixes that its name was given
+	keys    map[slot]*Key
+	pods    []document.Node // the spec of its pods, and then that of each patch
+}
+
+func newObject(id k8s.ID, at Place) *Object { return &Object{ID: id, Place: at, ids: []k8s.ID{id}} }
+
+// clone returns a copy for a build that includes the object's.
+func (o *Object) clone() *Object {
+	c := *o
+	c.ids = slices.Clip(c.ids)
+	c.Edits = slices.Clip(c.Edits)
+	c.pods = slices.Clip(c.pods)
+	c.Mounts = nil
+	return &c
+}
+
+func holdsKeys(id k8s.ID) bool { return id.Is("", kindConfigMap, kindSecret) }
+
+// Keys returns the keys of a ConfigMap or Secret, sorted by name.
+func (o *Object) Keys() []*Key {
+	return slices.DeleteFunc(o.allKeys(), func(key *Key) bool {
+		return key.section != sectionString && o.keys[slot{key.Name, true}] != nil
+	})
+}
+
+func (o *Object) allKeys() []*Key {
+	return slices.SortedFunc(maps.Values(o.keys), func(a, b *Key) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.section, b.section))
+	})
+}
+
+// Key is a key of a ConfigMap or Secret. Builds share the keys that they do not change.
+type Key struct {
+	Name string
+	Form Form
+	// Place is where its text is. A whole file has no span.
+	Place
+	// Owner is the object as that file names it: the manifest, the patch, the target of a JSON patch, or the generator.
+	Owner k8s.ID
+	// Value is the scalar in File that has an inline key's text, or a literal's NAME=TEXT.
+	Value document.Node
+	// Text is that of an inline key or a literal.
+	Text string
+	// IsBase64 is set if Text is encoded, as in the data of a Secret's manifest.
+	IsBase64 bool
+	// Replaces is the key that it took the place of, if any.
+	Replaces *Key
+
+	section string
+}
+
+// Form says how the text of a key is written.
+type Form int
+
+// The forms of keys.
+const (
+	// WholeFile is one of the files of a generator.
+	WholeFile Form = iota
+	// Inline is a value in a manifest or a patch, which may itself be a value in a kustomization.
+	Inline
+	// Literal is one of the literals of a generator.
+	Literal
+	// Unknown is a file that cannot be read. The key's place is its entry in the kustomization.
+	Unknown
+)
+
+// slot is the place of a key in its object. Kustomize keeps a Secret's stringData beside its data, and Kubernetes prefers the former.
+type slot struct {
+	name     string
+	isString bool
+}
+
+func (k *Key) slot() slot { return slot{k.Name, k.section == sectionString} }
+
+func (k *Key) replacing(old *Key) *Key {
+	if old == nil {
+		return k
+	}
+	c := *k
+	c.Replaces = old
+	return &c
+}
+
+func inlineKey(file string, owner k8s.ID, section, name string, value document.Node) *Key {
+	return &Key{
+		Name:     name,
+		Form:     Inline,
+		Place:    Place{file, value.Span()},
+		Owner:    owner,
+		Value:    value,
+		Text:     value.Text(),
+		IsBase64: section == sectionBinary || section == sectionData && owner.Kind == kindSecret,
+		section:  section,
+	}
+}
+
+// patchDirective is the key by which a strategic merge patch replaces or deletes the mapping around it.
+const patchDirective = "$patch"
+
+// inlineKeys returns the keys in the mapping of one section.
+func inlineKeys(file string, owner k8s.ID, section string, mapping document.Node) (keys []*Key) {
+	for _, f := range k8s.Fields(mapping) {
+		if name := f.Key.Text(); name != patchDirective && f.Value.Kind() == document.Scalar && !isNull(f.Value) {
+			keys = append(keys, inlineKey(file, owner, section, name, f.Value))
+		}
+	}
+	return keys
+}
+
+func isNull(n document.Node) bool { return n.Kind() == document.Scalar && k8s.Value(n) == nil }

@@ -1,0 +1,169 @@
+package kustomize
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/k8s"
+)
+
+// apply makes an edit, or records it on the objects that it may change.
+func (e *evaluation) apply(edit *Edit) {
+	for _, o := range e.targetsOf(edit) {
+		if !e.spend(1) {
+			return
+		}
+
+		switch {
+		case edit.Means == Namespace:
+			e.rename(o, cmp.Or(edit.Node.Text(), o.Namespace), o.Name)
+		case edit.Means == Prefix:
+			o.affixes = edit.Node.Text() + o.affixes
+			e.rename(o, o.Namespace, edit.Node.Text()+o.Name)
+		case edit.Means == Suffix:
+			o.affixes += edit.Node.Text()
+			e.rename(o, o.Namespace, o.Name+edit.Node.Text())
+		case edit.Target.HasConditions:
+			o.Edits = append(o.Edits, edit)
+		case edit.Means == MergePatch:
+			e.merge(o, edit)
+		case edit.Means == JSONPatch:
+			e.operate(o, edit)
+		default:
+			o.Edits = append(o.Edits, edit)
+		}
+	}
+}
+
+func (e *evaluation) targetsOf(edit *Edit) []*Object {
+	if !edit.Target.isExact {
+		return slices.DeleteFunc(slices.Clone(e.Objects), func(o *Object) bool { return e.isDeleted[o] || !edit.Target.Selects(o) })
+	}
+
+	id := edit.Target.ID
+	found := e.find(id)
+	switch {
+	case len(found) == 1 || !holdsKeys(id):
+	case len(found) > 1:
+		e.report(edit.Place, Conflict, "the patch of %s matches %d objects", id, len(found))
+		return nil
+	case e.HasGaps: // it may be one of a remote base or a chart
+		o := newObject(id, edit.Place)
+		o.IsPartial = true
+		e.add(o, edit.Place)
+		return []*Object{o}
+	default:
+		e.report(edit.Place, Conflict, "the patch of %s matches no object", id)
+	}
+	return found
+}
+
+// merge applies a strategic merge patch.
+func (e *evaluation) merge(o *Object, edit *Edit) {
+	patch := k8s.ObjectOf(edit.Node)
+	directive := k8s.Text(patch.Node, patchDirective)
+	if directive == "delete" {
+		e.removeKeys(o, func(*Key) bool { return true })
+		e.isDeleted[o] = true
+		return
+	}
+	if edit.mayRename {
+		e.rename(o, o.Namespace, patch.Name)
+	}
+
+	if !holdsKeys(o.ID) {
+		o.Edits = append(o.Edits, edit)
+		if pod := podSpec(o.Kind, patch.Node); pod.IsValid() {
+			o.pods = append(o.pods, pod)
+		}
+		return
+	}
+
+	patch.Kind = o.Kind // with a target, the patch's own kind is ignored
+	for _, f := range k8s.Fields(patch.Node) {
+		if section := f.Key.Text(); slices.Contains(sections(), section) {
+			e.mergeSection(o, section, f.Value, inlineKeys(edit.File, patch.ID, section, f.Value))
+		}
+	}
+}
+
+func (e *evaluation) mergeSection(o *Object, section string, patch document.Node, keys []*Key) {
+	directive := k8s.Text(patch, patchDirective)
+	dropsOthers := isNull(patch) || directive == "replace" || directive == "delete"
+	if directive == "delete" {
+		keys = nil
+	}
+
+	isDropped := map[string]bool{}
+	for _, f := range k8s.Fields(patch) {
+		isDropped[f.Key.Text()] = isNull(f.Value)
+	}
+	e.replaceKeys(o, keys, func(key *Key) bool { return key.section == section && (dropsOthers || isDropped[key.Name]) })
+}
+
+// Operation is one step of a JSON patch.
+type Operation struct {
+	Op         string
+	Path, From []string
+	Value      document.Node
+}
+
+// Operations returns the steps of a JSON patch.
+func (e *Edit) Operations() (all []Operation) {
+	for _, n := range k8s.Items(e.Node) {
+		all = append(all, Operation{k8s.Text(n, "op"), pointer(k8s.Text(n, "path")), pointer(k8s.Text(n, "from")), k8s.Child(n, "value")})
+	}
+	return all
+}
+
+var pointerEscapes = strings.NewReplacer("~1", "/", "~0", "~")
+
+// pointer returns the steps of a JSON pointer.
+func pointer(text string) []string {
+	steps := strings.Split(text, "/")[1:]
+	for i, step := range steps {
+		steps[i] = pointerEscapes.Replace(step)
+	}
+	return steps
+}
+
+// operate applies a JSON patch.
+func (e *evaluation) operate(o *Object, edit *Edit) {
+	isApplied := holdsKeys(o.ID)
+	for _, op := range edit.Operations() {
+		isApplied = e.spend(1) && e.applyOperation(o, edit, op) && isApplied
+	}
+	if !isApplied {
+		o.Edits = append(o.Edits, edit)
+	}
+}
+
+// applyOperation reports whether the keys of the object are still known.
+func (e *evaluation) applyOperation(o *Object, edit *Edit, op Operation) bool {
+	isSet := op.Op == "add" || op.Op == "replace"
+	isOfKeys := func(path []string) bool { return len(path) > 0 && slices.Contains(sections(), path[0]) }
+	owner := k8s.ID{Kind: o.Kind, Namespace: edit.Target.Namespace, Name: edit.Target.Name}
+
+	switch {
+	case op.Op == "test":
+	case len(op.Path) == 0:
+		return false
+	case isSet && slices.Equal(op.Path, []string{"metadata", "name"}):
+		e.rename(o, o.Namespace, op.Value.Text())
+	case isSet && slices.Equal(op.Path, []string{"metadata", "namespace"}):
+		e.rename(o, op.Value.Text(), o.Name)
+	case !holdsKeys(o.ID), !isOfKeys(op.Path) && !isOfKeys(op.From):
+	case !isSet && op.Op != "remove", len(op.Path) > 2:
+		return false
+	case len(op.Path) == 1:
+		section := op.Path[0]
+		e.replaceKeys(o, inlineKeys(edit.File, owner, section, op.Value), func(key *Key) bool { return key.section == section })
+	case isSet:
+		e.setKeys(o, []*Key{inlineKey(edit.File, owner, op.Path[0], op.Path[1], op.Value)})
+	default:
+		e.removeKeys(o, func(key *Key) bool { return key.section == op.Path[0] && key.Name == op.Path[1] })
+	}
+	return true
+}
