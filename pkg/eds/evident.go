@@ -45,6 +45,14 @@ func evidentShape(n document.Node) Shape {
 	return shape
 }
 
+// IsForeign reports whether a file is another program's, such as a manifest or Helm's values, whatever configuration it holds.
+func (f *File) IsForeign() bool {
+	return slices.ContainsFunc(f.Docs, func(doc *document.Document) bool {
+		shape := evidentShape(doc.Root)
+		return doc.Root.IsValid() && (shape == noShape || shape == ShapeEmbedded)
+	})
+}
+
 // rootShape is the shape of a whole document, or of an item of a document that is a list. What the user names is taken
 // for Envoy's, however little of it is right; so is an assignment that is only its name, and an empty response.
 func (r *reader) rootShape(n document.Node) Shape {

@@ -35,7 +35,7 @@ type Build struct {
 
 // Maps returns the ConfigMaps and Secrets of a build.
 func (b *Build) Maps() []*Object {
-	return slices.DeleteFunc(slices.Clone(b.Objects), func(o *Object) bool { return !holdsKeys(o.ID) })
+	return slices.DeleteFunc(slices.Clone(b.Objects), func(o *Object) bool { return !o.HoldsKeys() })
 }
 
 // Build evaluates a kustomization.
@@ -142,12 +142,12 @@ func (e *evaluation) addManifest(entry Entry) {
 		switch pod := podSpec(o.Kind, o.Node); {
 		case !e.spend(1):
 			return
-		case holdsKeys(o.ID):
+		case o.HoldsKeys():
 			for _, section := range sections() {
 				e.setKeys(o, inlineKeys(entry.Path, o.ID, section, k8s.Child(o.Node, section)))
 			}
 		case k8s.Child(pod, "containers").IsValid():
-			o.pods = append(o.pods, pod)
+			o.Pods = append(o.Pods, pod)
 		case follow == nil || !follow(source):
 			continue
 		}

@@ -6,13 +6,13 @@ import (
 	"maps"
 	"path/filepath"
 	"strings"
+	"unicode"
 
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
-// generator is an entry of configMapGenerator or secretGenerator. The keys of its env files are left out, because a value
-// of one line is no configuration file.
+// generator is an entry of configMapGenerator or secretGenerator.
 type generator struct {
 	id       k8s.ID
 	at       Place
@@ -27,12 +27,19 @@ func (p *parser) readGenerators(root document.Node) {
 	for _, n := range items(root, "secretGenerator") {
 		p.readGenerator(n, kindSecret)
 	}
+	for _, n := range items(root, "generators") {
+		p.k.hasGaps = true
+		p.readPlugins(n, (*parser).readOpaque)
+	}
 }
 
 func (p *parser) readGenerator(n document.Node, kind string) {
 	id := k8s.ID{Kind: kind, Namespace: field(n, "namespace").Text(), Name: field(n, "name").Text()}
 	g := generator{id: id, at: p.placeOf(n), behavior: field(n, "behavior").Text()}
 
+	for _, file := range append(items(n, "envs"), field(n, "env")) {
+		g.keys = append(g.keys, p.variableKeys(file, id)...)
+	}
 	for _, literal := range items(n, "literals") {
 		name, text, _ := strings.Cut(literal.Text(), "=")
 		key := &Key{Name: name, Form: Literal, Place: p.placeOf(literal), Owner: id, Value: literal, Text: unquote(text), section: sectionData}
@@ -42,8 +49,25 @@ func (p *parser) readGenerator(n document.Node, kind string) {
 		g.keys = append(g.keys, p.fileKey(source, id))
 	}
 
-	p.listOptional(append(items(n, "envs"), field(n, "env"))...)
 	p.k.generators = append(p.k.generators, g)
+}
+
+// variableKeys returns the keys in an env file. Such a file often exists only on the deploying machine, and has no configuration,
+// so it is skipped if it cannot be read.
+func (p *parser) variableKeys(entry document.Node, owner k8s.ID) (keys []*Key) {
+	file, err := p.listFile(entry.Text(), Settings)
+	if err != nil {
+		return nil
+	}
+
+	data, _ := p.read(file)
+	for line := range strings.Lines(strings.TrimPrefix(string(data), "\ufeff")) {
+		line = strings.TrimRight(strings.TrimLeftFunc(line, unicode.IsSpace), "\r\n")
+		if name, text, _ := strings.Cut(line, "="); name != "" && name[0] != '#' {
+			keys = append(keys, &Key{Name: name, Form: Variable, Place: Place{File: file}, Owner: owner, Text: text, section: sectionData})
+		}
+	}
+	return keys
 }
 
 // fileKey returns the key for an entry of the form [KEY=]PATH.
@@ -54,9 +78,9 @@ func (p *parser) fileKey(source document.Node, owner k8s.ID) *Key {
 	}
 
 	key := &Key{Name: name, Form: WholeFile, Owner: owner, section: sectionData}
-	entry, err := p.listFile(path, Content)
+	file, err := p.listFile(path, Content)
 	if err == nil {
-		key.File = entry.Path
+		key.File = file
 		return key
 	}
 
@@ -67,6 +91,20 @@ func (p *parser) fileKey(source document.Node, owner k8s.ID) *Key {
 		p.reportUnreadable(source, path, err)
 	}
 	return key
+}
+
+// ConfigMapFiles returns the files of each of the kustomization's own configMapGenerators.
+func (k *Kustomization) ConfigMapFiles() (groups [][]string) {
+	for _, g := range k.generators {
+		var files []string
+		for _, key := range g.keys {
+			if g.id.Kind == kindConfigMap && (key.Form == WholeFile || key.Form == Unknown) {
+				files = append(files, key.File)
+			}
+		}
+		groups = append(groups, files)
+	}
+	return groups
 }
 
 func unquote(text string) string {

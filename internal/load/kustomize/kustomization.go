@@ -22,6 +22,8 @@ type Kustomization struct {
 	// Listed has the files and directories that it names and that exist.
 	Listed []Entry
 	Charts []Chart
+	// Opaque has the entries and fields whose effect only Kustomize knows, such as a remote base or a chart.
+	Opaque []Text
 	// Edits are in the order in which Kustomize applies them.
 	Edits []*Edit
 	// Invalid is set if the file does not parse. Listed then has the paths that its lines mention, and nothing else is known.
@@ -58,7 +60,15 @@ const (
 	Content
 	// Patch has parts of objects, which are merged into those of other files.
 	Patch
+	// Settings is an env file, or has replacements or the configuration of plugins. The builds show all that it says.
+	Settings
 )
+
+// Text is a part of a file.
+type Text struct {
+	File string
+	Node document.Node
+}
 
 // Chart is an entry of helmCharts.
 type Chart struct{ Name, Repository string }
@@ -68,6 +78,7 @@ type parser struct {
 	*Reader
 	k        *Kustomization
 	checkout string
+	file     string // that has the entries: the kustomization's, or one with the configuration of a plugin
 }
 
 func (p *parser) parse() {
@@ -97,7 +108,12 @@ func (p *parser) parse() {
 	p.readGenerators(root)
 	p.readCharts(root)
 	p.readEdits(root)
-	p.listOptional(append(items(root, "configurations", "crds"), field(field(root, "openapi"), "path"))...)
+	p.listOptional(append(items(root, "configurations", "crds", "validators"), field(field(root, "openapi"), "path"))...)
+	for _, name := range []string{"helmCharts", "helmGlobals", "helmChartInflationGenerator", "configurations", "crds", "openapi"} {
+		if n := field(root, name); n.IsValid() {
+			p.k.Opaque = append(p.k.Opaque, Text{p.file, n})
+		}
+	}
 }
 
 func (p *parser) checkTypes(root document.Node) *Problem {
@@ -116,7 +132,7 @@ func (p *parser) checkTypes(root document.Node) *Problem {
 
 func resourceKeys() []string { return []string{"resources", "bases", "components"} }
 
-func (p *parser) placeOf(n document.Node) Place { return Place{p.k.File, n.Span()} }
+func (p *parser) placeOf(n document.Node) Place { return Place{p.file, n.Span()} }
 
 func (p *parser) resolve(name string) string {
 	if filepath.IsAbs(name) {
@@ -143,13 +159,13 @@ func (p *parser) list(name string, role Role) (Entry, error) {
 	return entry, nil
 }
 
-// listFile is list for a path that cannot be a directory.
-func (p *parser) listFile(name string, role Role) (Entry, error) {
+// listFile is list for a path that cannot be a directory. It returns the real path.
+func (p *parser) listFile(name string, role Role) (string, error) {
 	entry, err := p.list(name, role)
 	if entry.IsDir {
-		return Entry{}, errNotRegular
+		return "", errNotRegular
 	}
-	return entry, err
+	return entry.Path, err
 }
 
 // listOptional lists files without which the keys of a build are still known.
@@ -172,6 +188,7 @@ func (p *parser) listResources(nodes []document.Node) (entries []Entry) {
 	for _, n := range nodes {
 		if remotePath.MatchString(n.Text()) {
 			p.k.hasGaps = true
+			p.k.Opaque = append(p.k.Opaque, Text{p.file, n})
 			continue
 		}
 

@@ -20,15 +20,19 @@ type Mount struct {
 	Key    string
 }
 
-// podSpec returns the spec of the pods in a workload of some kind, or in a patch of one.
-func podSpec(kind string, object document.Node) document.Node {
+// PodPath returns the fields that lead to the spec of the pods in a workload of some kind.
+func PodPath(kind string) []string {
 	switch kind {
 	case "Pod":
-		return k8s.Child(object, "spec")
+		return []string{"spec"}
 	case "CronJob":
-		return k8s.Child(object, "spec", "jobTemplate", "spec", "template", "spec")
+		return []string{"spec", "jobTemplate", "spec", "template", "spec"}
 	}
-	return k8s.Child(object, "spec", "template", "spec")
+	return []string{"spec", "template", "spec"}
+}
+
+func podSpec(kind string, object document.Node) document.Node {
+	return k8s.Child(object, PodPath(kind)...)
 }
 
 func (e *evaluation) resolveMounts() {
@@ -43,7 +47,7 @@ func (e *evaluation) resolveMounts() {
 	}
 
 	for _, o := range e.Objects {
-		o.Mounts = mountsOf(o.pods, func(kind, name string) *Object { return o.referent(byName, kind, name) })
+		o.Mounts = mountsOf(o.Pods, func(kind, name string) *Object { return o.referent(byName, kind, name) })
 	}
 }
 

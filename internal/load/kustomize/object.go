@@ -33,13 +33,14 @@ type Object struct {
 	Edits []*Edit
 	// IsPartial is set if it changes an object that is unknown, such as one of a remote base, and so may have more keys.
 	IsPartial bool
+	// Pods has the spec of a workload's pods, and then that in each of its strategic merge patches.
+	Pods []document.Node
 	// Mounts are the ConfigMaps and Secrets of the build that a workload's containers see.
 	Mounts []Mount
 
 	ids     []k8s.ID // all that it has had, by any of which a generator or patch finds it
 	affixes string   // the prefixes and suffixes that its name was given
 	keys    map[slot]*Key
-	pods    []document.Node // the spec of its pods, and then that of each patch
 }
 
 func newObject(id k8s.ID, at Place) *Object { return &Object{ID: id, Place: at, ids: []k8s.ID{id}} }
@@ -49,18 +50,27 @@ func (o *Object) clone() *Object {
 	c := *o
 	c.ids = slices.Clip(c.ids)
 	c.Edits = slices.Clip(c.Edits)
-	c.pods = slices.Clip(c.pods)
+	c.Pods = slices.Clip(c.Pods)
 	c.Mounts = nil
 	return &c
 }
 
+// FirstID returns the ID that the object has in its manifest or generator.
+func (o *Object) FirstID() k8s.ID { return o.ids[0] }
+
 func holdsKeys(id k8s.ID) bool { return id.Is("", kindConfigMap, kindSecret) }
+
+// HoldsKeys reports whether the object is a ConfigMap or Secret.
+func (o *Object) HoldsKeys() bool { return holdsKeys(o.ID) }
+
+// Key returns the key with a name, or nil.
+func (o *Object) Key(name string) *Key {
+	return cmp.Or(o.keys[slot{name, true}], o.keys[slot{name, false}])
+}
 
 // Keys returns the keys of a ConfigMap or Secret, sorted by name.
 func (o *Object) Keys() []*Key {
-	return slices.DeleteFunc(o.allKeys(), func(key *Key) bool {
-		return key.section != sectionString && o.keys[slot{key.Name, true}] != nil
-	})
+	return slices.DeleteFunc(o.allKeys(), func(key *Key) bool { return key != o.Key(key.Name) })
 }
 
 func (o *Object) allKeys() []*Key {
@@ -73,13 +83,13 @@ func (o *Object) allKeys() []*Key {
 type Key struct {
 	Name string
 	Form Form
-	// Place is where its text is. A whole file has no span.
+	// Place is where its text is. A whole file and a variable have no span.
 	Place
 	// Owner is the object as that file names it: the manifest, the patch, the target of a JSON patch, or the generator.
 	Owner k8s.ID
 	// Value is the scalar in File that has an inline key's text, or a literal's NAME=TEXT.
 	Value document.Node
-	// Text is that of an inline key or a literal.
+	// Text is that of an inline key, a literal or a variable.
 	Text string
 	// IsBase64 is set if Text is encoded, as in the data of a Secret's manifest.
 	IsBase64 bool
@@ -102,6 +112,8 @@ const (
 	Literal
 	// Unknown is a file that cannot be read. The key's place is its entry in the kustomization.
 	Unknown
+	// Variable is a line of an env file.
+	Variable
 )
 
 // slot is the place of a key in its object. Kustomize keeps a Secret's stringData beside its data, and Kubernetes prefers the former.

@@ -25,7 +25,7 @@ func (e *evaluation) apply(edit *Edit) {
 		case edit.Means == Suffix:
 			o.affixes += edit.Node.Text()
 			e.rename(o, o.Namespace, o.Name+edit.Node.Text())
-		case edit.Target.HasConditions:
+		case edit.Target.Conditions != "":
 			o.Edits = append(o.Edits, edit)
 		case edit.Means == MergePatch:
 			e.merge(o, edit)
@@ -69,14 +69,14 @@ func (e *evaluation) merge(o *Object, edit *Edit) {
 		e.isDeleted[o] = true
 		return
 	}
-	if edit.mayRename {
+	if edit.mayRename && patch.Name != "" {
 		e.rename(o, o.Namespace, patch.Name)
 	}
 
-	if !holdsKeys(o.ID) {
+	if !o.HoldsKeys() {
 		o.Edits = append(o.Edits, edit)
 		if pod := podSpec(o.Kind, patch.Node); pod.IsValid() {
-			o.pods = append(o.pods, pod)
+			o.Pods = append(o.Pods, pod)
 		}
 		return
 	}
@@ -131,7 +131,7 @@ func pointer(text string) []string {
 
 // operate applies a JSON patch.
 func (e *evaluation) operate(o *Object, edit *Edit) {
-	isApplied := holdsKeys(o.ID)
+	isApplied := o.HoldsKeys()
 	for _, op := range edit.Operations() {
 		isApplied = e.spend(1) && e.applyOperation(o, edit, op) && isApplied
 	}
@@ -154,7 +154,7 @@ func (e *evaluation) applyOperation(o *Object, edit *Edit, op Operation) bool {
 		e.rename(o, o.Namespace, op.Value.Text())
 	case isSet && slices.Equal(op.Path, []string{"metadata", "namespace"}):
 		e.rename(o, op.Value.Text(), o.Name)
-	case !holdsKeys(o.ID), !isOfKeys(op.Path) && !isOfKeys(op.From):
+	case !o.HoldsKeys(), !isOfKeys(op.Path) && !isOfKeys(op.From):
 	case !isSet && op.Op != "remove", len(op.Path) > 2:
 		return false
 	case len(op.Path) == 1:

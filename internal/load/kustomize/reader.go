@@ -77,7 +77,7 @@ func (r *Reader) At(dir string) *Kustomization {
 		if info, err := r.options.Tree.Stat(file); err == nil && info.Mode().IsRegular() {
 			k := &Kustomization{Dir: dir, File: file}
 			r.byDir[dir] = k // before it is read, because kustomizations can list each other
-			(&parser{Reader: r, k: k, checkout: r.options.Checkout(file)}).parse()
+			(&parser{Reader: r, k: k, checkout: r.options.Checkout(file), file: file}).parse()
 			break
 		}
 	}

@@ -19,7 +19,7 @@ func (c *Catalog) Alternatives(a, b string) bool {
 
 	used := withIncluded(second...)
 	return slices.ContainsFunc(withIncluded(first...), func(base *bundle) bool {
-		return !base.isComponent && slices.Contains(used, base)
+		return !base.isComponent() && slices.Contains(used, base)
 	})
 }
 

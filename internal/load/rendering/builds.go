@@ -4,8 +4,10 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -66,14 +68,14 @@ func readLayers(tree input.Tree, names []string) (layers []*layer) {
 	c := &Catalog{tree: tree}
 	byDir, includes := map[string]*layer{}, map[*layer][]string{}
 	for _, name := range names {
-		if !isKustomization(name) {
+		if !kustomize.IsFile(name) {
 			continue
 		}
 
 		dir, k := filepath.Dir(name), root(c.read(name))
 		l := &layer{file: name, generators: mapGenerators(dir, k), isComponent: k8s.Text(k, "kind") == "Component"}
 		layers, byDir[dir] = append(layers, l), l
-		for _, entry := range items(k, resourceKeys()...) {
+		for _, entry := range items(k, "resources", "bases", "components") {
 			includes[l] = append(includes[l], resolve(dir, entry.Text()))
 		}
 	}
@@ -210,4 +212,24 @@ func keyHistories(generators []mapGenerator) (histories [][]string) {
 		}
 	}
 	return histories
+}
+
+// fileSource is a file that a generator lists as [KEY=]PATH.
+type fileSource struct{ key, file string }
+
+func sourcesOf(generator document.Node) []fileSource {
+	return grouping.Map(items(generator, "files"), func(n document.Node) fileSource {
+		if key, file, hasKey := strings.Cut(n.Text(), "="); hasKey {
+			return fileSource{key, file}
+		}
+		return fileSource{filepath.Base(n.Text()), n.Text()}
+	})
+}
+
+// items returns the items of the lists under some keys.
+func items(n document.Node, keys ...string) (all []document.Node) {
+	for _, key := range keys {
+		all = append(all, k8s.Items(k8s.Child(n, key))...)
+	}
+	return all
 }

@@ -1,12 +1,16 @@
 package rendering
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -20,6 +24,8 @@ type Catalog struct {
 	dir     string // against which arguments are resolved
 	all     func() []*bundle
 	bundles map[string]*bundle // by directory; nil for one that holds none
+
+	kustomizations *kustomize.Reader
 }
 
 // NewCatalog returns the catalog for commands that run in dir. list names the files among which to look for charts and
@@ -28,21 +34,30 @@ func NewCatalog(tree input.Tree, dir string, list func() []string) *Catalog {
 	c := &Catalog{tree: tree, bundles: map[string]*bundle{}}
 	c.cwd, _ = tree.RealPath(".") // without it, no relative name can be read either
 	c.dir = resolve(c.cwd, dir)
+	c.kustomizations = kustomize.NewReader(kustomize.Options{Tree: tree, Checkout: workTreeFinder(), Follow: func(k8s.Object) bool { return true }})
 	if list == nil {
 		list = c.filesBelow
 	}
 	c.all = sync.OnceValue(func() (all []*bundle) {
 		for _, name := range list() {
-			if base := filepath.Base(name); base != chartFile && !isKustomization(base) {
+			if !IsBundleFile(name) {
 				continue
 			}
-			if b := c.load(filepath.Dir(resolve(c.cwd, name))); b != nil && !slices.Contains(all, b) {
+			if b := c.load(filepath.Dir(resolve(c.cwd, name))); b != nil {
 				all = append(all, b)
 			}
 		}
-		return all
+		return grouping.Distinct(all)
 	})
 	return c
+}
+
+// workTreeFinder confines a kustomization to its git work tree. Without one, an overlay's base may be anywhere.
+func workTreeFinder() func(file string) string {
+	var scope checkout.Scope
+	return func(file string) string {
+		return cmp.Or(scope.WorkTree(file), filepath.VolumeName(file)+string(filepath.Separator))
+	}
 }
 
 func (c *Catalog) filesBelow() (names []string) {
@@ -55,32 +70,20 @@ func (c *Catalog) filesBelow() (names []string) {
 
 // bundle is a Helm chart or a kustomization.
 type bundle struct {
-	dir      string
-	name     string // of a chart; empty for a kustomization
-	files    map[string]role
-	includes []*bundle
-	sources  []k8s.ID // from which its replacements copy values; only the kind and name, either of which may be empty
-	flag     string   // that its program needs in order to render it
-
-	kustomization string // the path of that file
-	syntaxErr     *document.SyntaxError
-	namespace     string
-	edits         []Edit
-	isComponent   bool // its patches apply to the kustomizations that include it
-	remoteProxy   bool // it depends on a chart from elsewhere that is named after a proxy or mesh
+	dir           string
+	name          string                   // of a chart
+	kustomization *kustomize.Kustomization // nil for a chart
+	files         map[string]kustomize.Role
+	includes      []*bundle
+	settings      map[string]bool // see hasSetting
+	flag          string          // that its program needs in order to render it
+	remoteProxy   bool            // it depends on a chart from elsewhere that is named after a proxy or mesh
 }
 
-// role says what a file is to its bundle.
-type role int
-
-const (
-	roleInstruction role = iota // it means something only to the renderer
-	roleResource                // objects that are deployed much as they are
-	roleContent                 // it becomes a key of a ConfigMap or Secret
-	rolePatch                   // parts of objects, which are merged into those of other files
-)
-
 func (b *bundle) isChart() bool { return b.name != "" }
+
+// isComponent reports whether its patches apply to the kustomizations that include it.
+func (b *bundle) isComponent() bool { return !b.isChart() && b.kustomization.IsComponent }
 
 func (b *bundle) has(path string) bool {
 	_, found := b.files[path]
@@ -89,11 +92,18 @@ func (b *bundle) has(path string) bool {
 
 // withIncluded returns the bundles and all that they include, each once.
 func withIncluded(bundles ...*bundle) []*bundle {
+	return closure(bundles, func(b *bundle) []*bundle { return b.includes })
+}
+
+// closure returns some bundles and all to which next leads from them.
+func closure(bundles []*bundle, next func(*bundle) []*bundle) []*bundle {
 	all := slices.Clone(bundles)
+	isSeen := grouping.Set(all, func(b *bundle) *bundle { return b })
 	for i := 0; i < len(all); i++ {
-		for _, inner := range all[i].includes {
-			if !slices.Contains(all, inner) {
-				all = append(all, inner)
+		for _, other := range next(all[i]) {
+			if !isSeen[other] {
+				isSeen[other] = true
+				all = append(all, other)
 			}
 		}
 	}
@@ -118,7 +128,7 @@ func (c *Catalog) load(dir string) *bundle {
 	if b, known := c.bundles[dir]; known {
 		return b
 	}
-	b := &bundle{dir: dir, files: map[string]role{}}
+	b := &bundle{dir: dir, files: map[string]kustomize.Role{}}
 	c.bundles[dir] = b // before it is read, because bundles can include each other
 	if !c.readChart(b) && !c.readKustomization(b) {
 		c.bundles[dir] = nil
@@ -127,7 +137,7 @@ func (c *Catalog) load(dir string) *bundle {
 }
 
 // include adds a file to a bundle, or the bundle in a directory.
-func (c *Catalog) include(b *bundle, name string, r role) {
+func (c *Catalog) include(b *bundle, name string, r kustomize.Role) {
 	path := resolve(b.dir, name)
 	info, err := c.tree.Stat(path)
 	switch {
@@ -178,6 +188,20 @@ func resolve(dir, name string) string {
 		return filepath.Clean(name)
 	}
 	return filepath.Join(dir, name)
+}
+
+// innermost returns the bundle with the deepest directory that contains a path, or nil.
+func innermost(bundles []*bundle, path string) *bundle {
+	var home *bundle
+	for _, b := range bundles {
+		if !isWithin(b.dir, path) {
+			continue
+		}
+		if home == nil || isWithin(home.dir, b.dir) {
+			home = b
+		}
+	}
+	return home
 }
 
 func isWithin(dir, path string) bool {

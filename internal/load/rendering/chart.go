@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
@@ -31,17 +32,17 @@ func (c *Catalog) readChart(b *bundle) bool {
 				b.flag = "--dependency-update"
 			}
 			if dir, isLocal := strings.CutPrefix(repository, "file://"); isLocal {
-				c.include(b, dir, roleInstruction)
+				c.include(b, dir, kustomize.Instruction)
 			} else if proxyChart.MatchString(k8s.Text(dependency, "name") + repository) {
 				b.remoteProxy = true
 			}
 		}
 	}
 	c.includeAll(b, resolve(b.dir, "templates"), 0)
-	c.include(b, defaultValues, roleInstruction)
+	c.include(b, defaultValues, kustomize.Instruction)
 	c.includeNamedFiles(b)
 	for _, name := range []string{chartFile, "Chart.lock", "requirements.yaml", "requirements.lock", "values.schema.json", ".helmignore"} {
-		c.include(b, name, roleInstruction)
+		c.include(b, name, kustomize.Instruction)
 	}
 	c.includeAll(b, resolve(b.dir, "charts"), 0)
 	return true
@@ -81,7 +82,7 @@ const maxDepth = 8
 // includeAll adds a file, a subchart, or everything in another directory.
 func (c *Catalog) includeAll(b *bundle, path string, depth int) {
 	if c.isFile(path) || c.isFile(filepath.Join(path, chartFile)) {
-		c.include(b, path, roleInstruction)
+		c.include(b, path, kustomize.Instruction)
 		return
 	}
 	entries, _ := c.tree.ReadDir(path) // most charts lack some of the directories

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/gittree"
 )
 
@@ -34,7 +35,7 @@ func (s Site) RunInCopy(ctx context.Context, commands []Command, root string) (O
 	for _, c := range commands {
 		for path := range s.Catalog.usedBy(c, nil).files {
 			m.need(path)
-			if isBundleFile(path) {
+			if IsBundleFile(path) {
 				m.whole = append(m.whole, filepath.Dir(path))
 			}
 		}
@@ -51,8 +52,9 @@ func (s Site) RunInCopy(ctx context.Context, commands []Command, root string) (O
 	return s.Run(ctx, commands), nil
 }
 
-func isBundleFile(path string) bool {
-	return filepath.Base(path) == chartFile || isKustomization(filepath.Base(path))
+// IsBundleFile reports whether a file makes its directory a chart or a kustomization.
+func IsBundleFile(path string) bool {
+	return filepath.Base(path) == chartFile || kustomize.IsFile(path)
 }
 
 // mirror is a directory that shows the whole file system, as copies in some places and links in the others.

@@ -1,16 +1,15 @@
 package rendering
 
 import (
-	"cmp"
 	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
 // Need is a chart, a kustomization or a file of values whose changes show only in a rendering.
@@ -21,233 +20,232 @@ type Need struct {
 	Dirs     []string // of those
 }
 
-// Advisor says what has to be rendered to see the effect of a file.
+// Reading says how much of a file was read as Envoy configuration, in either version.
+type Reading int
+
+// The readings.
+const (
+	Unread Reading = iota
+	// PartlyRead is a file of another kind with some configuration inside, such as a ConfigMap.
+	PartlyRead
+	WhollyRead
+)
+
+// Advisor says what has to be rendered to see the effect of a change.
 type Advisor struct {
+	before, after *version
+	suspects      map[string]map[string]bool // see suspectsIn
+}
+
+// version is one side of a change.
+type version struct {
 	catalog  *Catalog
 	relevant func(text []byte) bool
-	own      map[*bundle]bool            // whether its own files are relevant
-	tops     map[*bundle][]*bundle       // see topsOf
-	keys     map[*bundle]map[string]bool // see knownKeys
+	reading  func(path string) Reading
+
+	relevantFiles map[string]bool
+	relevantNodes map[document.Node]bool
+	parents       map[*bundle][]*bundle
+	mattering     map[*bundle]bool
+	effects       map[*bundle]effects
+	allEffects    effects
 }
 
-// NewAdvisor returns an advisor that considers only the charts and kustomizations that have a relevant file.
-func NewAdvisor(c *Catalog, relevant func(text []byte) bool) *Advisor {
-	return &Advisor{catalog: c, relevant: relevant, own: map[*bundle]bool{}, tops: map[*bundle][]*bundle{}, keys: map[*bundle]map[string]bool{}}
+// NewAdvisor returns an advisor for the old and the new version. It considers only the charts and kustomizations that have a
+// relevant file. reading is given an absolute path.
+func NewAdvisor(catalogs [2]*Catalog, relevant func(text []byte) bool, reading func(path string) Reading) *Advisor {
+	newVersion := func(c *Catalog) *version {
+		return &version{
+			catalog: c, relevant: relevant, reading: reading,
+			relevantFiles: map[string]bool{}, relevantNodes: map[document.Node]bool{}, mattering: map[*bundle]bool{}, effects: map[*bundle]effects{},
+		}
+	}
+	return &Advisor{before: newVersion(catalogs[0]), after: newVersion(catalogs[1]), suspects: map[string]map[string]bool{}}
 }
 
-// Needs returns what a file is part of. understood says that its content was evaluated without a renderer.
-func (a *Advisor) Needs(name string, understood bool) (needs []Need) {
-	path := resolve(a.catalog.cwd, name)
+// Needs returns what has to be rendered because a file has changed.
+func (a *Advisor) Needs(name string) (needs []Need) {
 	if input.Match([]string{"*.md", "NOTES.txt"}, name) {
 		return nil
 	}
-	included := false
-	for _, b := range a.catalog.all() {
-		r, ok := b.files[path]
-		if !ok {
-			continue
+
+	path := resolve(a.after.catalog.cwd, name)
+	mayBeValues := true
+	for _, v := range []*version{a.after, a.before} {
+		for _, b := range v.catalog.all() {
+			if !b.has(path) {
+				continue
+			}
+			mayBeValues = mayBeValues && b.files[path] == kustomize.Content
+			if users := v.usersOf(b); len(users) > 0 && a.needsRendering(v, b, users, path) {
+				needs = append(needs, v.need(b))
+			}
 		}
-		included = true
-		if tops := a.topsOf(b); len(tops) > 0 && a.needsRendering(path, r, understood, tops) {
-			needs = append(needs, a.need(b, tops))
+		if len(needs) > 0 {
+			return needs
 		}
 	}
-	if included {
-		return needs
-	}
-	chart := a.chartForValues(path)
-	if chart == nil || len(a.topsOf(chart)) == 0 {
+
+	if !mayBeValues {
 		return nil
 	}
-	command := a.command(chart) + " -f " + cmdline.Quote(a.relative(path))
-	return []Need{{Kind: "values file", Path: a.relative(path), Commands: []string{command}, Dirs: []string{a.relative(chart.dir)}}}
+	return a.valuesFileNeeds(path)
 }
 
-func (a *Advisor) needsRendering(path string, r role, understood bool, tops []*bundle) bool {
-	switch r {
-	case roleResource:
-		return !understood && a.isCopiedFrom(path, tops)
-	case roleContent:
-		return !understood
+// needsRendering decides for a file of a bundle.
+func (a *Advisor) needsRendering(v *version, b *bundle, users []*bundle, path string) bool {
+	switch role := b.files[path]; {
+	case b.isChart():
+		return v.reading(path) != WhollyRead || path == resolve(b.dir, defaultValues)
+	case role == kustomize.Instruction:
+		return true
+	case !slices.ContainsFunc(users, func(user *bundle) bool { return !user.isComponent() }): // Flux or Argo CD may add it to any build
+		return role != kustomize.Resource && v.reading(path) == Unread
 	}
-	return true
+
+	paths := v.catalog.spellings(path)
+	return slices.ContainsFunc(users, func(user *bundle) bool {
+		suspects := a.suspectsIn(user.dir)
+		return suspects[paths[0]] || suspects[paths[len(paths)-1]]
+	})
 }
 
-// isCopiedFrom reports whether a replacement takes a value from an object in a file.
-func (a *Advisor) isCopiedFrom(path string, tops []*bundle) bool {
-	docs, _ := k8s.Parse(a.catalog.read(path), document.Limits{}) // the renderer reports a syntax error
-	for _, o := range k8s.Objects(docs...) {
-		// An overlay may have given the name a prefix or suffix.
-		selects := func(source k8s.ID) bool {
-			return cmp.Or(source.Kind, o.Kind) == o.Kind && (source.Name == "" || strings.Contains(source.Name, o.Name))
-		}
-		if slices.ContainsFunc(withIncluded(tops...), func(b *bundle) bool { return slices.ContainsFunc(b.sources, selects) }) {
-			return true
+// suspectsIn returns the files that may be the cause of a change in the effects of the kustomization in a directory.
+func (a *Advisor) suspectsIn(dir string) map[string]bool {
+	if known := a.suspects[dir]; known != nil {
+		return known
+	}
+
+	suspects := map[string]bool{}
+	a.suspects[dir] = suspects
+	old, current := a.before.catalog.load(dir), a.after.catalog.load(dir)
+	changed := a.changedEffects(a.before.effectsOf(old), a.after.effectsOf(current))
+	if len(changed) == 0 {
+		return suspects
+	}
+
+	for _, e := range changed {
+		for _, file := range e.files {
+			suspects[file] = true
 		}
 	}
-	return false
+	for _, b := range withIncluded(slices.DeleteFunc([]*bundle{old, current}, func(b *bundle) bool { return b == nil })...) {
+		if !b.isChart() {
+			suspects[b.kustomization.File] = true
+		}
+	}
+	return suspects
 }
 
-func (a *Advisor) need(b *bundle, tops []*bundle) Need {
-	need := Need{Kind: "kustomization", Path: a.relative(b.dir)}
+// changedEffects returns the effects that only one version of a build has. An overlay that is new, renamed or newly included may
+// start a proxy as another one does, and the gate itself judges the proxies of one that is removed.
+func (a *Advisor) changedEffects(was, now effects) (changed []effect) {
+	for text, e := range now {
+		isCopy := (was == nil || e.subject == ofProxy) && !was.has(text) && a.before.hasEffect(text)
+		if !was.has(text) && !isCopy {
+			changed = append(changed, e)
+		}
+	}
+	for text, e := range was {
+		isHarmless := now == nil && (e.subject != ofMeshObject || a.after.hasEffect(text))
+		if !now.has(text) && !isHarmless {
+			changed = append(changed, e)
+		}
+	}
+	return changed
+}
+
+func (all effects) has(text string) bool {
+	_, found := all[text]
+	return found
+}
+
+// hasEffect reports whether any build has an effect.
+func (v *version) hasEffect(text string) bool {
+	if v.allEffects == nil {
+		v.allEffects = effects{}
+		for _, b := range v.catalog.all() {
+			maps.Copy(v.allEffects, v.effectsOf(b))
+		}
+	}
+	return v.allEffects.has(text)
+}
+
+func (v *version) need(b *bundle) Need {
+	need := Need{Kind: "kustomization", Path: v.catalog.relative(b.dir)}
 	if b.isChart() {
 		need.Kind = "chart"
 	}
-	for _, top := range tops {
-		need.Commands = append(need.Commands, a.command(top))
-		need.Dirs = append(need.Dirs, a.relative(top.dir))
+	for _, top := range v.topsOf(b) {
+		need.Commands = append(need.Commands, v.catalog.command(top))
+		need.Dirs = append(need.Dirs, v.catalog.relative(top.dir))
 	}
 	return need
 }
 
-// topsOf returns the outermost bundles through which a bundle can change something relevant.
-func (a *Advisor) topsOf(b *bundle) []*bundle {
-	if _, known := a.tops[b]; !known {
-		a.tops[b] = a.findTops(b)
-	}
-	return a.tops[b]
-}
-
-func (a *Advisor) findTops(b *bundle) []*bundle {
-	if !b.isChart() && !b.isComponent && !a.matters(b) { // unlike helpers, patches reach only what the kustomization includes
+// usersOf returns the bundles through which one can change something relevant, which may include itself.
+func (v *version) usersOf(b *bundle) []*bundle {
+	if !b.isChart() && !b.isComponent() && !v.matters(b) { // unlike helpers, patches reach only what the kustomization includes
 		return nil
 	}
 
-	around := slices.DeleteFunc(slices.Clone(a.catalog.all()), func(outer *bundle) bool {
-		if !slices.Contains(withIncluded(outer), b) || !a.matters(outer) {
-			return true
-		}
+	users := slices.DeleteFunc(closure([]*bundle{b}, v.parentsOf), func(outer *bundle) bool {
 		inflatesChart := b.isChart() && !outer.isChart()
-		return inflatesChart && !a.matters(b)
+		return !v.matters(outer) || inflatesChart && !v.matters(b)
 	})
+	slices.SortFunc(users, func(x, y *bundle) int { return strings.Compare(x.dir, y.dir) })
+	return users
+}
 
-	tops := slices.DeleteFunc(slices.Clone(around), func(inner *bundle) bool {
-		return slices.ContainsFunc(around, func(outer *bundle) bool { return slices.Contains(outer.includes, inner) })
-	})
+func (v *version) parentsOf(b *bundle) []*bundle {
+	if v.parents == nil {
+		v.parents = map[*bundle][]*bundle{}
+		for _, outer := range v.catalog.all() {
+			for _, inner := range outer.includes {
+				v.parents[inner] = append(v.parents[inner], outer)
+			}
+		}
+	}
+	return v.parents[b]
+}
+
+// topsOf returns the outermost users of a bundle.
+func (v *version) topsOf(b *bundle) []*bundle {
+	users := v.usersOf(b)
+	isIncluded := map[*bundle]bool{}
+	for _, outer := range users {
+		for _, inner := range outer.includes {
+			isIncluded[inner] = true
+		}
+	}
+
+	tops := slices.DeleteFunc(slices.Clone(users), func(user *bundle) bool { return isIncluded[user] })
 	if len(tops) == 0 { // they include each other
-		return around
+		return users
 	}
 	return tops
 }
 
 // matters reports whether a bundle, or one that it includes, has a relevant file.
-func (a *Advisor) matters(outer *bundle) bool {
-	return slices.ContainsFunc(withIncluded(outer), func(b *bundle) bool {
-		if _, known := a.own[b]; !known {
-			relevant := func(path string) bool { return filepath.Ext(path) != ".md" && a.relevant(a.catalog.read(path)) }
-			a.own[b] = b.remoteProxy || slices.ContainsFunc(slices.Collect(maps.Keys(b.files)), relevant)
-		}
-		return a.own[b]
-	})
-}
-
-// chartForValues returns the chart to which a file would most likely be given with -f, or nil if it holds no values.
-func (a *Advisor) chartForValues(path string) *bundle {
-	charts := slices.DeleteFunc(slices.Clone(a.catalog.all()), func(b *bundle) bool { return !b.isChart() })
-	if len(charts) == 0 || !input.Match([]string{"*.{yaml,yml}"}, filepath.ToSlash(path)) {
-		return nil
-	}
-	if !a.catalog.isFile(path) { // the side that has it decides
-		return nil
-	}
-
-	home := innermost(charts, path)
-	if home != nil {
-		if dir := filepath.Dir(path); dir == resolve(home.dir, "ci") || dir == resolve(home.dir, "tests") {
-			return nil // for the chart's own tests
-		}
-		charts = []*bundle{home}
-	}
-
-	keys := k8s.Fields(root(a.catalog.read(path)))
-	name := a.relative(path)
-	namedAsValues := isValuesFile(name)
-	var best *bundle
-	bestScore := -1
-	for _, b := range charts {
-		if b != home && !a.matters(b) {
-			continue
-		}
-		known := a.knownKeys(b, keys)
-		knowsAll := known > 0 && known >= len(keys)
-		if !namedAsValues && !knowsAll {
-			continue
-		}
-
-		score := known
-		if strings.Contains(name, b.name) {
-			score += len(keys)
-		}
-		if score > bestScore {
-			best = b
-			bestScore = score
-		}
-	}
-	if best == nil {
-		return nil
-	}
-
-	for _, other := range charts {
-		if a.knownKeys(other, keys) > a.knownKeys(best, keys) && a.isNamedAfter(path, other, best) {
-			best = other // which may have nothing to do with proxies
-		}
-	}
-	return best
-}
-
-// innermost returns the bundle with the deepest directory that contains a path, or nil.
-func innermost(bundles []*bundle, path string) *bundle {
-	var home *bundle
-	for _, b := range bundles {
-		if !isWithin(b.dir, path) {
-			continue
-		}
-		if home == nil || isWithin(home.dir, b.dir) {
-			home = b
-		}
-	}
-	return home
-}
-
-// isNamedAfter reports whether the name of a file or its directory has a word that only one of two charts has in its name,
-// and none that only its rival has.
-func (a *Advisor) isNamedAfter(path string, chart, rival *bundle) bool {
-	words := func(text string) []string {
-		return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune("-_./", r) })
-	}
-	name := a.relative(path)
-	found := words(filepath.Base(filepath.Dir(name)) + "/" + filepath.Base(name))
-	namesOnly := func(one, other *bundle) bool {
-		return slices.ContainsFunc(words(one.name), func(word string) bool {
-			return slices.Contains(found, word) && !slices.Contains(words(other.name), word)
+func (v *version) matters(outer *bundle) bool {
+	if _, isKnown := v.mattering[outer]; !isKnown {
+		v.mattering[outer] = slices.ContainsFunc(withIncluded(outer), func(b *bundle) bool {
+			return b.remoteProxy || slices.ContainsFunc(slices.Collect(maps.Keys(b.files)), v.isRelevantFile)
 		})
 	}
-	return namesOnly(chart, rival) && !namesOnly(rival, chart)
+	return v.mattering[outer]
 }
 
-// knownKeys counts the keys that a chart has defaults for, or that name its subcharts.
-func (a *Advisor) knownKeys(chart *bundle, fields []k8s.Field) (n int) {
-	known := a.keys[chart]
-	if known == nil {
-		known = map[string]bool{}
-		for _, f := range k8s.Fields(root(a.catalog.read(resolve(chart.dir, defaultValues)))) {
-			known[f.Key.Text()] = true
-		}
-		for _, inner := range chart.includes {
-			known[inner.name] = true
-		}
-		a.keys[chart] = known
+func (v *version) isRelevantFile(path string) bool {
+	if _, isKnown := v.relevantFiles[path]; !isKnown {
+		v.relevantFiles[path] = filepath.Ext(path) != ".md" && v.relevant(v.catalog.read(path))
 	}
-	for _, f := range fields {
-		if known[f.Key.Text()] {
-			n++
-		}
-	}
-	return n
+	return v.relevantFiles[path]
 }
 
-func (a *Advisor) command(b *bundle) string {
-	words := []string{"kustomize build", cmdline.Quote(a.relative(b.dir))}
+// command returns the command that renders a bundle.
+func (c *Catalog) command(b *bundle) string {
+	words := []string{"kustomize build", cmdline.Quote(c.relative(b.dir))}
 	if b.isChart() {
 		words[0] = "helm template"
 	}
@@ -259,5 +257,3 @@ func (a *Advisor) command(b *bundle) string {
 	}
 	return strings.Join(words, " ")
 }
-
-func (a *Advisor) relative(path string) string { return a.catalog.relative(path) }

@@ -52,8 +52,8 @@ func (u *usage) sourcesOf(template string) []string {
 			}
 		}
 	}
-	others := slices.DeleteFunc(slices.Clone(files), func(path string) bool { return isBundleFile(path) || filepath.Ext(path) == ".tgz" })
-	return append(slices.DeleteFunc(files, func(path string) bool { return !isBundleFile(path) }), others...)
+	others := slices.DeleteFunc(slices.Clone(files), func(path string) bool { return IsBundleFile(path) || filepath.Ext(path) == ".tgz" })
+	return append(slices.DeleteFunc(files, func(path string) bool { return !IsBundleFile(path) }), others...)
 }
 
 // trimmedLines returns the first count lines of a text without their indentation, or all if count is negative.

@@ -2,10 +2,12 @@ package rendering
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
@@ -28,7 +30,26 @@ type Edit struct {
 	// Command renders the overlay that makes the change.
 	Command string
 
-	target k8s.ID // only the kind and name, either of which may be empty
+	target k8s.ID // its kind and name may be empty
+}
+
+// fieldsOf returns the Text of an edit, or "" if it cannot change where requests go.
+func fieldsOf(edit *kustomize.Edit) string {
+	switch edit.Means {
+	case kustomize.MergePatch, kustomize.JSONPatch:
+		return fmt.Sprint(k8s.Value(edit.Node))
+	case kustomize.Replacement:
+		return strings.Join(edit.Paths, " ")
+	case kustomize.Plugin:
+		return "spec labels"
+	case kustomize.Prefix, kustomize.Suffix:
+		return "name"
+	case kustomize.Labels:
+		return "labels"
+	case kustomize.Replicas:
+		return "replicas"
+	}
+	return ""
 }
 
 // Selects reports whether the edit may apply to an object.
@@ -111,7 +132,7 @@ func (c *Catalog) builds(objects []k8s.Object) []build {
 		}
 		for _, namespace := range namespaces {
 			b := build{}
-			b.add(top, Treatment{Namespace: namespace, Command: NewAdvisor(c, nil).command(top)}, nil)
+			b.add(top, Treatment{Namespace: namespace, Command: c.command(top)}, nil)
 			builds = append(builds, b)
 		}
 	}
@@ -124,18 +145,19 @@ func (b build) add(k *bundle, outer Treatment, parents []*bundle) {
 		return
 	}
 
-	own := Treatment{Namespace: cmp.Or(outer.Namespace, k.namespace), Command: outer.Command, Edits: slices.Clone(outer.Edits)}
+	own := Treatment{Namespace: cmp.Or(outer.Namespace, k.kustomization.Namespace), Command: outer.Command, Edits: slices.Clone(outer.Edits)}
 	for _, edit := range k.editsWithComponents() {
-		edit.Command = own.Command
-		own.Edits = append(own.Edits, edit)
+		if text := fieldsOf(edit); text != "" {
+			own.Edits = append(own.Edits, Edit{Text: text, Command: own.Command, target: edit.Target.ID})
+		}
 	}
 
 	for path, r := range k.files {
-		if r != roleResource && r != rolePatch {
+		if r != kustomize.Resource && r != kustomize.Patch {
 			continue
 		}
 		if earlier, seen := b[path]; !seen || earlier.Patch {
-			own.Patch = r == rolePatch
+			own.Patch = r == kustomize.Patch
 			b[path] = own
 		}
 	}
@@ -146,11 +168,11 @@ func (b build) add(k *bundle, outer Treatment, parents []*bundle) {
 }
 
 // editsWithComponents returns the edits of a kustomization and of its components, which apply to the same objects.
-func (k *bundle) editsWithComponents() []Edit {
-	edits := k.edits
+func (k *bundle) editsWithComponents() []*kustomize.Edit {
+	edits := k.kustomization.Edits
 	for _, inner := range withIncluded(k)[1:] {
-		if inner.isComponent {
-			edits = slices.Concat(edits, inner.edits)
+		if inner.isComponent() {
+			edits = slices.Concat(edits, inner.kustomization.Edits)
 		}
 	}
 	return edits

@@ -2,18 +2,16 @@ package rendering
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 )
 
 // Unparsable is a kustomization with a syntax error, which may be due to the placeholders of a template. Its namespace and
 // its edits are unknown.
 type Unparsable struct {
-	File string // relative to the working directory
-	Err  *document.SyntaxError
+	File    string // relative to the working directory
+	Problem *kustomize.Problem
 	// Affected are the files that it names, directly or through other kustomizations, and those beside it.
 	Affected []string
 }
@@ -21,7 +19,7 @@ type Unparsable struct {
 // Unparsable returns the kustomizations with a syntax error that may use any of some files.
 func (c *Catalog) Unparsable(files []string) (all []Unparsable) {
 	for _, b := range withIncluded(c.all()...) {
-		if b.syntaxErr == nil || c.isInChart(b.kustomization) {
+		if b.isChart() || b.kustomization.Invalid == nil || c.isInChart(b.kustomization.File) {
 			continue
 		}
 
@@ -29,7 +27,7 @@ func (c *Catalog) Unparsable(files []string) (all []Unparsable) {
 		affected := slices.DeleteFunc(slices.Clone(files), func(name string) bool {
 			paths := c.spellings(name)
 			path := paths[len(paths)-1]
-			if isKustomization(path) {
+			if kustomize.IsFile(path) {
 				return true
 			}
 			isListed := slices.ContainsFunc(used, func(inner *bundle) bool { return inner.has(path) })
@@ -37,7 +35,7 @@ func (c *Catalog) Unparsable(files []string) (all []Unparsable) {
 			return !isListed && !isBeside
 		})
 		if len(affected) > 0 {
-			all = append(all, Unparsable{File: c.relative(b.kustomization), Err: b.syntaxErr, Affected: affected})
+			all = append(all, Unparsable{File: c.relative(b.kustomization.File), Problem: b.kustomization.Invalid, Affected: affected})
 		}
 	}
 	return all
@@ -46,31 +44,4 @@ func (c *Catalog) Unparsable(files []string) (all []Unparsable) {
 // isInChart reports whether a file belongs to a chart. A template called kustomization.yaml usually holds an object for Flux.
 func (c *Catalog) isInChart(path string) bool {
 	return slices.ContainsFunc(c.all(), func(b *bundle) bool { return b.isChart() && b.has(path) })
-}
-
-var (
-	topLevelKey = regexp.MustCompile(`^(\w+):`)
-	pathWord    = regexp.MustCompile(`[\pL\pN_./:@+-]+`)
-	// notLiteral matches a comment, and a word with a placeholder, of which the rest may be the name of something else.
-	notLiteral = regexp.MustCompile(`#.*|[^\s,\[]*\{\{.*?\}\}[^\s,]*`)
-)
-
-// includeMentioned adds the files and directories that the lines of an unparsable kustomization name.
-func (c *Catalog) includeMentioned(b *bundle, text string) {
-	key := ""
-	for line := range strings.Lines(text) {
-		line = notLiteral.ReplaceAllString(line, "")
-		if match := topLevelKey.FindStringSubmatch(line); match != nil {
-			key = match[1]
-			line = line[len(match[0]):]
-		}
-		for _, word := range pathWord.FindAllString(line, -1) {
-			switch {
-			case slices.Contains(resourceKeys(), key):
-				c.include(b, word, roleResource)
-			case c.isFile(resolve(b.dir, word)): // a name or a label may also be that of a directory
-				c.include(b, word, roleInstruction)
-			}
-		}
-	}
 }

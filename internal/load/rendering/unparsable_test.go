@@ -45,7 +45,7 @@ func TestUnparsableKustomizations(t *testing.T) {
 			catalog := catalogWith(t, tt.dir+"/kustomization.yaml", tt.text)
 			got := ""
 			for _, k := range catalog.Unparsable([]string{"base/app.yaml", "prod/patches/timeout.yaml", "beside/rule.yaml", "chart/templates/rule.yaml"}) {
-				got += fmt.Sprintf("line %d: %v", k.Err.Span.Start.Line, k.Affected)
+				got += fmt.Sprintf("line %d: %v", k.Problem.Span.Start.Line, k.Affected)
 			}
 			if got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
@@ -56,11 +56,11 @@ func TestUnparsableKustomizations(t *testing.T) {
 
 func TestPatchOfAnUnparsableKustomizationNeedsRendering(t *testing.T) {
 	catalog := catalogWith(t, "prod/kustomization.yaml", "resources: [../base]\npatches:\n\t- path: patches/timeout.yaml")
-	advisor := NewAdvisor(catalog, func(text []byte) bool { return string(text) == "kind: VirtualService" })
-	if needs := advisor.Needs("prod/patches/timeout.yaml", false); len(needs) != 1 || !slices.Equal(needs[0].Commands, []string{"kustomize build prod"}) {
+	advisor := NewAdvisor([2]*Catalog{catalog, catalog}, func(text []byte) bool { return string(text) == "kind: VirtualService" }, func(string) Reading { return Unread })
+	if needs := advisor.Needs("prod/patches/timeout.yaml"); len(needs) != 1 || !slices.Equal(needs[0].Commands, []string{"kustomize build prod"}) {
 		t.Errorf("the patch needs %+v, want a rendering of prod", needs)
 	}
-	if needs := advisor.Needs("base/app.yaml", false); len(needs) > 0 {
+	if needs := advisor.Needs("base/app.yaml"); len(needs) > 0 {
 		t.Errorf("a resource needs %+v, want nothing", needs)
 	}
 }

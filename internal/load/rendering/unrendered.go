@@ -9,12 +9,12 @@ func (outputs Outputs) Unrendered(files []string) []string {
 		return nil
 	}
 	catalog := outputs[0].uses.catalog
-	isUsedBase := func(b *bundle) bool { return !b.isChart() && !b.isComponent && outputs.Use(b.kustomization) }
+	isUsedBase := func(b *bundle) bool { return !b.isChart() && !b.isComponent() && outputs.Use(b.kustomization.File) }
 	var dependent, whole []*bundle
 	for _, b := range catalog.all() {
 		switch {
 		case b.isChart():
-		case b.isComponent, slices.ContainsFunc(withIncluded(b), isUsedBase):
+		case b.isComponent(), slices.ContainsFunc(withIncluded(b), isUsedBase):
 			dependent = append(dependent, b)
 		default:
 			whole = append(whole, b)
@@ -45,7 +45,7 @@ func (outputs Outputs) Unlisted(files []string) []string {
 		}
 
 		home := innermost(bundles, path)
-		inRenderedKustomization := home != nil && !home.isChart() && outputs.Use(home.kustomization)
+		inRenderedKustomization := home != nil && !home.isChart() && outputs.Use(home.kustomization.File)
 		return !inRenderedKustomization || !catalog.isFile(path)
 	})
 }

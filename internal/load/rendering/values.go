@@ -1,207 +1,117 @@
 package rendering
 
 import (
-	"bytes"
-	"cmp"
-	"maps"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
-	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/cmdline"
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
-// values are settings that reach a chart.
-type values struct {
-	owner k8s.ID // the HelmRelease or Application; empty for a file of values
-	chart string // the path of a chart in a repository, if the owner names one
-	parts map[string]document.Node
-}
-
-// ValuesNeed returns what has to be rendered to see the effect of a change to a Flux HelmRelease, an Argo CD Application or
-// a file below values/, and the changed key that makes it necessary. The key is empty for other files, and for changes that
-// are unlikely to reach a proxy. The advisors are those of the old and the new version.
-// shown reports whether a rendering shows the values of an object or of the file.
-func ValuesNeed(before, after *Advisor, name string, shown func(k8s.ID) bool) (need Need, key string) {
-	was, now := before.valuesIn(name), after.valuesIn(name)
-	for _, v := range slices.Concat(now, was) {
-		if shown(v.owner) {
-			continue
-		}
-		old, current := valuesOf(was, v.owner), valuesOf(now, v.owner)
-		for _, part := range slices.Sorted(maps.Keys(v.parts)) {
-			for _, d := range k8s.Compare(old.parts[part], current.parts[part]) {
-				if isImage(part, d) {
-					continue
-				}
-				chart := cmp.Or(after.chartOf(v, d), before.chartOf(v, d))
-				if chart != nil || after.namesRouting(part, d) {
-					return after.valuesNeed(name, v, chart), cmp.Or(strings.Join(keysTo(part, d), "."), "values")
-				}
-			}
-		}
-	}
-	return need, ""
-}
-
-// ValuesMiss reports whether a file below values/ changes only images, and keys that the charts in some directories never
-// mention. Needs guesses a chart for such a file from its name alone.
-func ValuesMiss(before, after *Advisor, name string, dirs []string) bool {
-	was, now := valuesOf(before.valuesIn(name), k8s.ID{}), valuesOf(after.valuesIn(name), k8s.ID{})
-	if was.parts == nil || now.parts == nil {
-		return false
-	}
-
-	return !slices.ContainsFunc(k8s.Compare(was.parts[""], now.parts[""]), func(d k8s.Difference) bool {
-		if isImage("", d) {
-			return false
-		}
-		if len(d.Path) == 0 {
-			return true
-		}
-		key := d.Path[0].Name
-		return key == "global" || slices.ContainsFunc(dirs, func(dir string) bool { return after.mentions(dir, key) })
-	})
-}
-
-// mentions reports whether a word is in any file of the chart in a directory, or of its subcharts.
-func (a *Advisor) mentions(dir, word string) bool {
-	chart := a.catalog.load(resolve(a.catalog.cwd, dir))
-	return chart == nil || slices.ContainsFunc(withIncluded(chart), func(b *bundle) bool {
-		has := func(path string) bool { return bytes.Contains(a.catalog.read(path), []byte(word)) }
-		return slices.ContainsFunc(slices.Collect(maps.Keys(b.files)), has)
-	})
-}
-
-func valuesOf(all []values, owner k8s.ID) values {
-	if i := slices.IndexFunc(all, func(v values) bool { return v.owner == owner }); i >= 0 {
-		return all[i]
-	}
-	return values{}
-}
-
-func (a *Advisor) valuesNeed(name string, v values, chart *bundle) Need {
-	need := Need{Kind: "values file", Path: name}
-	if v.owner.Kind != "" {
-		need.Kind = v.owner.Kind
-	}
-	if chart != nil {
-		need.Dirs = []string{a.relative(chart.dir)}
-	}
-	return need
-}
-
-// valuesIn returns the values that a file holds, if it exists.
-func (a *Advisor) valuesIn(name string) (all []values) {
-	if !input.Match([]string{"*.{yaml,yml,json}"}, name) {
+// valuesFileNeeds applies the rule for Helm's values to a changed file that is no part of a chart. It needs a rendering if it lies
+// in a chart with proxy or mesh configuration, or if a changed key is a setting of such a chart.
+func (a *Advisor) valuesFileNeeds(path string) []Need {
+	c := a.after.catalog
+	charts := slices.DeleteFunc(slices.Clone(c.all()), func(b *bundle) bool { return !b.isChart() })
+	isData := input.Match([]string{"*.{yaml,yml,json}"}, filepath.ToSlash(path))
+	if len(charts) == 0 || !isData || kustomize.IsFile(path) || a.after.reading(path) == WhollyRead {
 		return nil
 	}
 
-	docs, _ := k8s.Parse(a.catalog.read(resolve(a.catalog.cwd, name)), document.Limits{}) // nothing deploys an invalid file
-	objects := k8s.Objects(docs...)
-	for _, o := range objects {
-		switch spec := k8s.Child(o.Node, "spec"); {
-		case o.Group == "helm.toolkit.fluxcd.io" && o.Kind == "HelmRelease":
-			all = append(all, releaseValues(o.ID, spec))
-		case o.Group == "argoproj.io" && o.Kind == "Application":
-			all = append(all, applicationValues(o.ID, spec))
-		case o.Group == "argoproj.io" && o.Kind == "ApplicationSet":
-			all = append(all, applicationValues(o.ID, k8s.Child(spec, "template", "spec")))
+	before, after := a.before.catalog.read(path), c.read(path)
+	if k8s.IsManifest(before) || k8s.IsManifest(after) {
+		return nil
+	}
+
+	keys := changedKeys(before, after)
+	home := innermost(charts, path)
+	need := Need{Kind: "values file", Path: c.relative(path)}
+	for _, chart := range charts {
+		isForChart := chart == home && !isHiddenOrTest(home.dir, path) || home == nil && c.hasSetting(chart, keys)
+		if !isForChart || !a.after.matters(chart) {
+			continue
+		}
+
+		need.Commands = append(need.Commands, c.command(chart)+" -f "+cmdline.Quote(need.Path))
+		need.Dirs = append(need.Dirs, c.relative(chart.dir))
+	}
+
+	if len(need.Commands) == 0 {
+		return nil
+	}
+	return []Need{need}
+}
+
+// isHiddenOrTest reports whether a file in a chart is for its own tests, or for a tool such as the CI of a chart's repository.
+func isHiddenOrTest(chart, path string) bool {
+	inside, _ := filepath.Rel(chart, path) // both are absolute
+	return input.Match([]string{".*", ".*/**", "{ci,tests}/**"}, filepath.ToSlash(inside))
+}
+
+// hasSetting reports whether any of some keys is a top-level key of a chart's values.yaml, also under the chart's name.
+func (c *Catalog) hasSetting(chart *bundle, keys [][2]string) bool {
+	if chart.settings == nil {
+		defaults := k8s.Fields(root(c.read(resolve(chart.dir, defaultValues))))
+		chart.settings = grouping.Set(defaults, func(f k8s.Field) string { return f.Key.Text() })
+	}
+	return slices.ContainsFunc(keys, func(key [2]string) bool {
+		return chart.settings[key[0]] || key[0] == chart.name && chart.settings[key[1]]
+	})
+}
+
+var topLevelKey = regexp.MustCompile(`(?m)^["']?([\w.-]+)["']?:`)
+
+// changedKeys returns the first two keys on the way to each value that differs. If a text does not parse, which is usual for a
+// template, any of its keys may have changed.
+func changedKeys(before, after []byte) (keys [][2]string) {
+	for _, text := range [][]byte{before, after} {
+		if _, err := k8s.Parse(text, document.Limits{}); err != nil {
+			for _, match := range topLevelKey.FindAllSubmatch(text, -1) {
+				keys = append(keys, [2]string{string(match[1])})
+			}
 		}
 	}
 
-	dirs := strings.Split(filepath.ToSlash(filepath.Dir(name)), "/")
-	inValuesDir := slices.Contains(dirs, "values") || filepath.Base(a.catalog.cwd) == "values"
-	if inValuesDir && len(objects) == 0 && len(docs) > 0 {
-		all = append(all, values{parts: map[string]document.Node{"": docs[0].Root}})
-	}
-	return all
-}
-
-func releaseValues(id k8s.ID, spec document.Node) values {
-	source := k8s.Child(spec, "chart", "spec")
-	v := values{owner: id, parts: map[string]document.Node{
-		"":              k8s.Child(spec, "values"),
-		"valuesFrom":    k8s.Child(spec, "valuesFrom"),
-		"postRenderers": k8s.Child(spec, "postRenderers"),
-		"valuesFiles":   k8s.Child(source, "valuesFiles"),
-	}}
-	if k8s.Text(source, "sourceRef", "kind") != "HelmRepository" {
-		v.chart = k8s.Text(source, "chart")
-	}
-	return v
-}
-
-// applicationValues names the parts after their fields, except that a parameter has its own name.
-func applicationValues(id k8s.ID, spec document.Node) values {
-	v := values{owner: id, parts: map[string]document.Node{}}
-	for i, source := range append(k8s.Items(k8s.Child(spec, "sources")), k8s.Child(spec, "source")) {
-		helm := k8s.Child(source, "helm")
-		prefix := strings.Repeat(" ", i) // tells the sources apart
-		v.chart = cmp.Or(v.chart, k8s.Text(source, "path"))
-		v.parts[prefix+"values"] = root([]byte(k8s.Text(helm, "values")))
-		v.parts[prefix+"valuesObject"] = k8s.Child(helm, "valuesObject")
-		v.parts[prefix+"valueFiles"] = k8s.Child(helm, "valueFiles")
-		for _, parameter := range k8s.Items(k8s.Child(helm, "parameters")) {
-			v.parts[prefix+k8s.Text(parameter, "name")] = k8s.Child(parameter, "value")
-		}
-	}
-	return v
-}
-
-// keysTo returns the keys that lead to a difference in a part of the values.
-func keysTo(part string, d k8s.Difference) []string {
-	keys := strings.FieldsFunc(part, func(r rune) bool { return r == '.' || r == ' ' })
-	for _, step := range d.Path {
-		if step.Name != "" {
-			keys = append(keys, step.Name)
+	was, now := merged(before), merged(after)
+	for _, key := range differentKeys(was, now) {
+		keys = append(keys, [2]string{key})
+		for _, inner := range differentKeys(was[key], now[key]) {
+			keys = append(keys, [2]string{key, inner})
 		}
 	}
 	return keys
 }
 
-var imageKey = regexp.MustCompile(`(?i)(^|\.)(tag|digest|\w*image(_?tag)?|\w*images?\..*)$`)
-
-func isImage(part string, d k8s.Difference) bool {
-	return imageKey.MatchString(strings.Join(keysTo(part, d), "."))
-}
-
-// routingKey matches route, httpRoutes and istio-gateway, but not router or pushgateway.
-var routingKey = regexp.MustCompile(`(^|[^A-Za-z])(?i:((http|grpc|tcp|tls)_?)?routes?|gateways?|mesh|istio|envoy|virtual_?services?|destination_?rules?)($|[^a-z])|` +
-	`(Routes?|Gateways?|Mesh|Istio|Envoy|VirtualServices?|DestinationRules?)($|[^a-z])`)
-
-// namesRouting reports whether a difference is below, or contains, a key that names routes, gateways or the mesh.
-func (a *Advisor) namesRouting(part string, d k8s.Difference) bool {
-	var mentions func(n document.Node) bool
-	mentions = func(n document.Node) bool {
-		inField := func(f k8s.Field) bool { return routingKey.MatchString(f.Key.Text()) || mentions(f.Value) }
-		return a.relevant([]byte(n.Text())) || slices.ContainsFunc(k8s.Fields(n), inField) || slices.ContainsFunc(k8s.Items(n), mentions)
-	}
-	return slices.ContainsFunc(keysTo(part, d), routingKey.MatchString) || mentions(d.Old) || mentions(d.New)
-}
-
-// chartOf returns the local chart with proxy or mesh configuration that a difference reaches, or nil.
-func (a *Advisor) chartOf(v values, d k8s.Difference) *bundle {
-	for _, b := range a.catalog.all() {
-		pointedTo := v.chart != "" && strings.HasSuffix(b.dir, filepath.Join(string(filepath.Separator), v.chart))
-		changesItsSection := len(d.Path) > 0 && d.Path[0].Name == b.name
-		hasItsSection := k8s.Child(v.parts[""], b.name).IsValid()
-		reached := pointedTo || changesItsSection || hasItsSection
-		if b.isChart() && reached && a.matters(b) {
-			return b
+// merged returns the values in a text. Helm merges its documents, and a null removes a default.
+func merged(text []byte) map[string]any {
+	var all any = map[string]any{}
+	docs, _ := k8s.Parse(text, document.Limits{})
+	for _, doc := range docs {
+		if doc.Root.Kind() == document.Mapping {
+			all = k8s.Merge(all, k8s.Value(doc.Root))
 		}
 	}
-	return nil
+	return all.(map[string]any)
 }
 
-// Contain reports whether an output has an object of the same kind and name.
-func (outputs Outputs) Contain(id k8s.ID) bool {
-	return slices.ContainsFunc(outputs, func(o *Output) bool {
-		return slices.ContainsFunc(k8s.Objects(o.documents()...), func(object k8s.Object) bool {
-			return object.Kind == id.Kind && strings.Contains(object.Name, id.Name) // an overlay may add a prefix or suffix
-		})
-	})
+func differentKeys(a, b any) (keys []string) {
+	first, _ := a.(map[string]any)
+	second, _ := b.(map[string]any)
+	for key, value := range first {
+		if other, found := second[key]; !found || !reflect.DeepEqual(value, other) {
+			keys = append(keys, key)
+		}
+	}
+	for key := range second {
+		if _, found := first[key]; !found {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }

@@ -51,7 +51,9 @@ func (o *Options) describeCheckout(ctx context.Context, changes gittree.Changes)
 	c.Omitted = grouping.Map(slices.DeleteFunc(slices.Clone(changes.Omitted), o.isExcluded), o.Base.Rel)
 	c.Origins = o.origins(ctx, c.Changed, changes.RenamedFrom)
 
-	names := func() []string { return append(o.Base.Names(), changed...) }
+	names := func() []string {
+		return slices.DeleteFunc(append(o.Base.Names(), changed...), func(path string) bool { return !rendering.IsBundleFile(path) || o.isExcluded(path) })
+	}
 	c.Catalogs[0] = rendering.NewCatalog(o.Base, "", names)
 	c.Catalogs[1] = rendering.NewCatalog(o.Config.Input.Tree, "", names)
 	return c

@@ -61,9 +61,9 @@ func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) di
 // noteUnparsable returns a note for each kustomization whose effect on the translated objects is unknown.
 func noteUnparsable(kustomizations []rendering.Unparsable) (notes diag.Notes) {
 	for _, k := range kustomizations {
-		text := fmt.Sprintf("%s:%s: YAML syntax error: %s; its namespace and patches are not applied to %s; "+
+		text := fmt.Sprintf("%s:%s: %s; its namespace and patches are not applied to %s; "+
 			"correct it or, if it is a template, use --render",
-			k.File, k.Err.Span.Start, k.Err.Message, phrase.List(k.Affected, phrase.Few))
+			k.File, k.Problem.Span.Start, k.Problem.Message, phrase.List(k.Affected, phrase.Few))
 		notes = append(notes, diag.Note{Code: "objects-unchecked", Text: text})
 	}
 	return notes

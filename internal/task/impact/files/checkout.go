@@ -12,8 +12,10 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -41,11 +43,10 @@ func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
 		return nil
 	}
 
-	before := rendering.NewAdvisor(c.Checkout.Catalogs[0], configuresProxy)
-	after := rendering.NewAdvisor(c.Checkout.Catalogs[1], configuresProxy)
+	var scope checkout.Scope
+	readings := readingsOf(slices.Concat(c.Old.Files, c.New.Files), &scope)
+	c.advisor = rendering.NewAdvisor(c.Checkout.Catalogs, configuresProxy, func(path string) rendering.Reading { return readings[path] })
 	c.needsRendering = map[string]bool{}
-	c.advisors = [2]*rendering.Advisor{before, after}
-	evaluated := evaluatedFiles(slices.Concat(c.Old.Files, c.New.Files))
 
 	var found []*unrendered
 	byPath := map[string]*unrendered{}
@@ -55,14 +56,8 @@ func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
 			continue
 		}
 
-		understood := evaluated[workspace.AbsPath(name)] || reported[name]
-		needs := after.Needs(name, understood)
-		if len(needs) == 0 {
-			needs = before.Needs(name, understood)
-		}
-		needs = slices.DeleteFunc(needs, func(n rendering.Need) bool {
-			return n.Path == name && rendering.ValuesMiss(before, after, name, n.Dirs)
-		})
+		understood := readings[scope.RealPath(name)] != rendering.Unread || reported[name]
+		needs := c.advisor.Needs(name)
 		inScope := c.Checkout.InScope(name)
 		needs = slices.DeleteFunc(needs, func(n rendering.Need) bool { return !inScope && !slices.ContainsFunc(n.Dirs, c.Checkout.InScope) })
 		if len(needs) == 0 && (understood || !inScope) {
@@ -80,7 +75,11 @@ func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
 			reported[name] = true
 		}
 		c.needsRendering[name] = len(needs) > 0
-		if !understood {
+		switch {
+		case understood:
+		case len(needs) == 0 && kustomize.IsFile(name):
+			c.Report.ReadFiles++
+		default:
 			c.unread = append(c.unread, name)
 		}
 
@@ -121,6 +120,26 @@ func evaluatedFiles(files []*workspace.File) map[string]bool {
 	return paths
 }
 
+// readingsOf says by their real paths which files were read as configuration.
+func readingsOf(files []*workspace.File, scope *checkout.Scope) map[string]rendering.Reading {
+	readings := map[string]rendering.Reading{}
+	for _, f := range files {
+		if !side.IsConfiguration(f) {
+			continue
+		}
+
+		for _, name := range result.FileNames(f) {
+			reading := rendering.WhollyRead
+			if name == f.Name && f.IsForeign() {
+				reading = rendering.PartlyRead
+			}
+			path := scope.RealPath(name)
+			readings[path] = max(readings[path], reading)
+		}
+	}
+	return readings
+}
+
 // changeIn returns the place at which a file first differs, and whether the difference can matter.
 func changeIn(was, now *side.Index, name string) (at result.Uncompared, differs bool) {
 	before, oldErr := was.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
@@ -130,7 +149,7 @@ func changeIn(was, now *side.Index, name string) (at result.Uncompared, differs 
 		return at, true
 	}
 	at.Line = firstDifferentLine(before, after)
-	return at, changedFile{name, before, after}.differs() && !rendering.ChangesOnlyImages(name, before, after)
+	return at, changedFile{name, before, after}.differs()
 }
 
 func (c *Comparer) reportUnrendered(u *unrendered) {
@@ -154,8 +173,8 @@ func (c *Comparer) reportUnrendered(u *unrendered) {
 	c.Add(r)
 }
 
-// reviewValues reports the changed values that reach a chart through a HelmRelease, an Application or a directory named
-// values. It returns the other changed files without those.
+// reviewValues reports the changed values that reach a chart through a HelmRelease or an Application. It returns the
+// other changed files without those.
 func (c *Comparer) reviewValues(others []string) []string {
 	if c.Checkout == nil {
 		return others
@@ -172,8 +191,8 @@ func (c *Comparer) reviewValues(others []string) []string {
 		}
 
 		// Kustomize prints a HelmRelease as it is, which shows nothing of its chart.
-		shown := func(id k8s.ID) bool { return used && (id.Kind == "" || !outputs.Contain(id)) }
-		need, key := rendering.ValuesNeed(c.advisors[0], c.advisors[1], name, shown)
+		shown := func(id k8s.ID) bool { return used && !outputs.Contain(id) }
+		need, key := c.advisor.ReleaseNeed(name, shown)
 		if key == "" {
 			continue
 		}

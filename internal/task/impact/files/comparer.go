@@ -22,7 +22,7 @@ type Comparer struct {
 	oldRoots func() map[string]*workspace.File
 
 	// These are set if there is a Checkout.
-	advisors       [2]*rendering.Advisor
+	advisor        *rendering.Advisor
 	needsRendering map[string]bool // the changed files that belong to a chart or kustomization without a rendering
 	unread         []string        // the changed files that were not read as configuration
 }

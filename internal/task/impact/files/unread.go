@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -98,7 +99,7 @@ func (c *Comparer) accountForUnread(files []changedFile, compared map[string]boo
 		if holdsConfiguration(f, c.New.RootNamed[f.name]) {
 			u := result.Uncompared{Field: result.ReasonNotCompared, File: f.name, Line: firstDifferentLine(f.before, f.after), InOld: f.after == nil}
 			c.Add(u.ReviewBecause(f.name, "edsctl cannot compare the Envoy configuration in it"))
-		} else if c.Checkout != nil {
+		} else if c.Checkout != nil && !kustomize.IsFile(f.name) {
 			names = append(names, f.name)
 			if bearsOnEnvoy(f, c.New.Files) {
 				c.Report.RelatedUnread = append(c.Report.RelatedUnread, f.name)

@@ -1,0 +1,392 @@
+package rendering
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/k8s"
+)
+
+// This file describes what a kustomization does to proxies and meshes beyond what edsctl evaluates. A change needs a rendering if
+// it changes that description.
+
+// effect describes one object of a build, or something else that only Kustomize can evaluate.
+type effect struct {
+	subject subject
+	lines   []string
+	files   []string // from which the lines come, apart from the kustomizations
+}
+
+type subject int
+
+const (
+	ofOther subject = iota
+	ofMeshObject
+	ofProxy
+)
+
+func (e *effect) add(file string, lines ...string) {
+	if len(lines) > 0 {
+		e.lines = append(e.lines, lines...)
+		e.files = append(e.files, file)
+	}
+}
+
+// effects are those of a build, by their text.
+type effects map[string]effect
+
+func (all effects) add(e effect) {
+	if text := strings.Join(e.lines, "\n"); text != "" {
+		e.files = append(e.files, all[text].files...)
+		all[text] = e
+	}
+}
+
+// survey finds the effects of one build.
+type survey struct {
+	*version
+	build     *kustomize.Build
+	manifests map[string]bool
+	maps      []*kustomize.Object
+	following map[*kustomize.Edit]bool // the replacements whose sources have been described
+}
+
+// effectsOf returns the effects of a kustomization. They are nil only if it does not exist.
+func (v *version) effectsOf(b *bundle) effects {
+	if b == nil || b.isChart() || b.isComponent() {
+		return nil
+	}
+	if known := v.effects[b]; known != nil {
+		return known
+	}
+
+	all := effects{}
+	v.effects[b] = all
+	if !v.matters(b) {
+		return all
+	}
+
+	build := v.catalog.kustomizations.Build(b.kustomization)
+	s := &survey{version: v, build: build, manifests: grouping.Set(build.Manifests, func(path string) string { return path }), maps: build.Maps()}
+	s.addObjects(all)
+	s.addUnknown(all, b)
+	return all
+}
+
+func (s *survey) addObjects(all effects) {
+	isMounted := map[*kustomize.Object]bool{}
+	for _, o := range s.build.Objects {
+		switch containers := s.proxyContainers(o); {
+		case len(containers) > 0:
+			all.add(s.describeProxy(o, containers))
+			for _, m := range o.Mounts {
+				isMounted[m.Object] = isMounted[m.Object] || slices.Contains(containers, m.Container)
+			}
+		case len(o.Pods) == 0 && !o.HoldsKeys() && s.isRelevantNode(o.Node):
+			e := effect{subject: ofMeshObject, lines: []string{o.ID.String()}}
+			s.addEdits(&e, o, meshFields())
+			all.add(e)
+		}
+	}
+
+	for _, o := range s.maps {
+		if isMounted[o] || s.isRelevantMap(o) {
+			all.add(s.describeMap(o))
+		}
+	}
+}
+
+func meshFields() watch {
+	return watch{{"spec"}, {"metadata", "labels", istioStep}, {"metadata", "annotations", istioStep}}
+}
+
+func (v *version) isRelevantNode(n document.Node) bool {
+	if !n.IsValid() {
+		return false
+	}
+	if _, isKnown := v.relevantNodes[n]; !isKnown {
+		start, end := n.Offsets()
+		v.relevantNodes[n] = v.relevant(n.Document().Source()[start:end])
+	}
+	return v.relevantNodes[n]
+}
+
+func (v *version) isRelevantMap(o *kustomize.Object) bool {
+	return v.isRelevantNode(o.Node) || slices.ContainsFunc(o.Keys(), func(key *kustomize.Key) bool {
+		if key.Form == kustomize.WholeFile {
+			return v.reading(key.File) != Unread || v.isRelevantFile(key.File)
+		}
+		return v.isRelevantNode(key.Value)
+	})
+}
+
+// proxyContainers returns the names of the containers that mount a proxy's configuration, and of an Envoy beside them, for which
+// they may prepare it.
+func (s *survey) proxyContainers(o *kustomize.Object) (names []string) {
+	for _, m := range o.Mounts {
+		if s.isRelevantMap(m.Object) {
+			names = append(names, m.Container)
+		}
+	}
+
+	hasConfiguration := len(names) > 0 || len(o.Pods) > 0 && s.isRelevantNode(o.Node)
+	for _, container := range containersOf(o) {
+		isEnvoy := strings.Contains(k8s.Text(container, "name")+k8s.Text(container, "image"), "envoy")
+		if hasConfiguration && isEnvoy {
+			names = append(names, k8s.Text(container, "name"))
+		}
+	}
+	return grouping.Distinct(names)
+}
+
+func containersOf(o *kustomize.Object) (all []document.Node) {
+	for _, pod := range o.Pods {
+		all = slices.Concat(all, k8s.Items(k8s.Child(pod, "initContainers")), k8s.Items(k8s.Child(pod, "containers")))
+	}
+	return all
+}
+
+// containerFields returns the paths of a field in some containers of a workload.
+func containerFields(kind string, containers []string, field ...string) (w watch) {
+	for _, list := range []string{"initContainers", "containers"} {
+		for _, name := range containers {
+			w = append(w, slices.Concat(kustomize.PodPath(kind), []string{list, name}, field))
+		}
+	}
+	return w
+}
+
+// startFields returns the arguments and mounts of some containers, and some volumes.
+func startFields(kind string, containers, volumes []string) (w watch) {
+	for _, field := range []string{"command", "args", "volumeMounts"} {
+		w = append(w, containerFields(kind, containers, field)...)
+	}
+	for _, name := range volumes {
+		w = append(w, append(kustomize.PodPath(kind), "volumes", name))
+	}
+	return w
+}
+
+var (
+	variableUse = regexp.MustCompile(`\$[({]?(\w+)`)
+	variableKey = regexp.MustCompile(`KeyRef":\{"key":"([^"]+)"`)
+)
+
+func captures(pattern *regexp.Regexp, lines []string) []string {
+	return grouping.Map(pattern.FindAllStringSubmatch(strings.Join(lines, "\n"), -1), func(match []string) string { return match[1] })
+}
+
+// describeProxy describes the mounts and arguments of a workload, with the variables that these use.
+func (s *survey) describeProxy(o *kustomize.Object, containers []string) effect {
+	var volumes []string
+	for _, container := range containersOf(o) {
+		for _, mount := range k8s.Items(k8s.Child(container, "volumeMounts")) {
+			if slices.Contains(containers, k8s.Text(container, "name")) {
+				volumes = append(volumes, k8s.Text(mount, "name"))
+			}
+		}
+	}
+
+	e := effect{subject: ofProxy, lines: []string{o.Kind + " " + o.FirstID().Name}}
+	s.addFields(&e, o, startFields(o.Kind, containers, volumes))
+	for _, m := range o.Mounts {
+		if slices.Contains(containers, m.Container) {
+			e.add(m.Object.File, fmt.Sprint(m.Container, " has ", m.Object.FirstID().Name, " at ", m.Path))
+		}
+	}
+
+	variables := captures(variableUse, e.lines)
+	if len(variables) == 0 {
+		return e
+	}
+
+	w := containerFields(o.Kind, containers, "envFrom")
+	for _, name := range variables {
+		w = append(w, containerFields(o.Kind, containers, "env", name)...)
+	}
+	s.addFields(&e, o, w)
+	for _, source := range s.maps {
+		s.addKeys(&e, source, append(captures(variableKey, e.lines), variables...)...)
+	}
+	return e
+}
+
+// describeMap describes the keys of a ConfigMap or Secret that the gate does not compare as they are deployed.
+func (s *survey) describeMap(o *kustomize.Object) (e effect) {
+	s.addEdits(&e, o, watch{{"data"}, {"binaryData"}, {"stringData"}})
+
+	for _, key := range o.Keys() {
+		var edits effect
+		s.addEdits(&edits, o, watch{{anyStep, key.Name}})
+		isCompared := key.Form == kustomize.Inline && s.manifests[key.File] || key.Form != kustomize.Literal && s.reading(key.File) != Unread
+		if !isCompared || len(edits.lines) > 0 {
+			s.addKeys(&e, o, key.Name)
+		}
+		e.lines = append(e.lines, key.Name+" is from "+key.File)
+	}
+	return e
+}
+
+// addKeys adds the text of some keys, if an object has them.
+func (s *survey) addKeys(e *effect, o *kustomize.Object, names ...string) {
+	for _, name := range names {
+		if key := o.Key(name); key != nil {
+			e.add(key.File, name+"="+s.textOf(key))
+		}
+	}
+}
+
+func (s *survey) textOf(key *kustomize.Key) string {
+	if key.Form == kustomize.WholeFile {
+		return string(s.catalog.read(key.File))
+	}
+	return key.Text
+}
+
+// addFields adds the watched fields of an object's manifest, and the edits of them.
+func (s *survey) addFields(e *effect, o *kustomize.Object, w watch) {
+	e.add(o.File, w.values(nil, o.Node)...)
+	s.addEdits(e, o, w)
+}
+
+// addEdits adds the edits that may change the watched fields of an object.
+func (s *survey) addEdits(e *effect, o *kustomize.Object, w watch) {
+	s.following = map[*kustomize.Edit]bool{}
+	s.addEditsOnce(e, o, w)
+}
+
+func (s *survey) addEditsOnce(e *effect, o *kustomize.Object, w watch) {
+	dependsOnLabels := false
+	for _, edit := range o.Edits {
+		before := len(e.lines)
+		s.addEdit(e, o, edit, w)
+		if len(e.lines) > before && edit.Target.Conditions != "" {
+			dependsOnLabels = true
+			e.add(edit.File, edit.Target.Conditions)
+		}
+	}
+	if !dependsOnLabels {
+		return
+	}
+
+	labels := watch{{"metadata", "labels"}, {"metadata", "annotations"}}
+	e.add(o.File, labels.values(nil, o.Node)...)
+	for _, edit := range o.Edits {
+		s.addEdit(e, o, edit, labels)
+	}
+}
+
+func (s *survey) addEdit(e *effect, o *kustomize.Object, edit *kustomize.Edit, w watch) {
+	switch edit.Means {
+	case kustomize.MergePatch:
+		e.add(edit.File, w.values(nil, edit.Node)...)
+	case kustomize.JSONPatch:
+		e.add(edit.File, w.operations(edit)...)
+	case kustomize.Plugin:
+		e.add(edit.File, encode(edit.Node))
+	case kustomize.Labels, kustomize.Annotations:
+		if text := encode(edit.Node); w.touches([]string{"metadata", "labels", text}) {
+			e.add(edit.File, text)
+		}
+	case kustomize.Replacement:
+		if s.mayReplace(o, edit, w) {
+			e.add(edit.File, encode(edit.Node))
+			s.addSource(e, edit)
+		}
+	}
+}
+
+func (s *survey) mayReplace(o *kustomize.Object, edit *kustomize.Edit, w watch) bool {
+	if edit.Variable == "" {
+		w = append(slices.Clip(w), []string{"metadata", "name"}, []string{"metadata", "namespace"})
+		return slices.ContainsFunc(edit.Paths, func(path string) bool { return w.touches(stepsOf(path)) })
+	}
+
+	texts := w.values(nil, o.Node)
+	for _, patch := range o.Edits {
+		texts = slices.Concat(texts, w.values(nil, patch.Node), w.operations(patch))
+	}
+	for _, key := range o.Keys() {
+		if w.touches([]string{"data", key.Name}) {
+			texts = append(texts, s.textOf(key))
+		}
+	}
+	return strings.Contains(strings.Join(texts, "\n"), "$("+edit.Variable+")")
+}
+
+// addSource adds the value that a replacement copies.
+func (s *survey) addSource(e *effect, edit *kustomize.Edit) {
+	if s.following[edit] {
+		return
+	}
+	s.following[edit] = true
+
+	path := stepsOf(edit.SourcePath)
+	for _, o := range s.build.Objects {
+		if !edit.Source.Selects(o) {
+			continue
+		}
+
+		e.add(o.File, append(watch{path}.values(nil, o.Node), o.ID.String())...)
+		s.addEditsOnce(e, o, watch{path})
+		s.addKeys(e, o, path...)
+	}
+}
+
+// addUnknown adds what the build has from elsewhere or cannot read, and the edits that may be meant for those objects.
+func (s *survey) addUnknown(all effects, b *bundle) {
+	for _, problem := range s.build.Problems {
+		e := effect{lines: []string{problem.Message}}
+		isUnparsed := problem.Kind == kustomize.Invalid || problem.Kind == kustomize.Unreadable && !kustomize.IsFile(problem.File)
+		if isUnparsed && !s.manifests[problem.File] || problem.Kind == kustomize.TooLarge {
+			e.add(problem.File, string(s.catalog.read(problem.File)))
+		}
+		all.add(e)
+	}
+	if !s.build.HasGaps && len(b.kustomization.Opaque) == 0 {
+		return
+	}
+
+	isLocal := map[*kustomize.Edit]bool{}
+	for _, o := range s.build.Objects {
+		for _, edit := range o.Edits {
+			isLocal[edit] = edit.Target.Name != ""
+		}
+	}
+
+	for _, inner := range withIncluded(b) {
+		if inner.isChart() {
+			continue
+		}
+		for _, n := range inner.kustomization.Opaque {
+			all.add(effect{lines: []string{encode(n.Node)}, files: []string{n.File}})
+		}
+		for _, edit := range inner.kustomization.Edits {
+			if s.build.HasGaps && !isLocal[edit] && (inner == b || inner.isComponent()) {
+				all.add(s.describeStray(edit))
+			}
+		}
+	}
+}
+
+// describeStray describes an edit whose target may be an unknown proxy or mesh object.
+func (s *survey) describeStray(edit *kustomize.Edit) (e effect) {
+	if edit.Means == kustomize.Labels || edit.Means == kustomize.Annotations {
+		return e
+	}
+
+	w := startFields(edit.Target.Kind, []string{anyStep}, []string{anyStep})
+	if s.isRelevantNode(edit.Node) || s.relevant([]byte("kind: "+edit.Target.Kind)) {
+		w = slices.Concat(w, meshFields())
+	}
+	s.addEdits(&e, &kustomize.Object{Edits: []*kustomize.Edit{edit}}, w)
+	if len(e.lines) > 0 {
+		e.lines = append(e.lines, edit.Target.String())
+	}
+	return e
+}
