@@ -33,7 +33,7 @@ MUTATE ?= internal/engine/diff internal/engine/lb/grpc \
 	$(addprefix internal/task/impact/,result side match measure clusters routes files gate) \
 	$(addprefix internal/,task/rewrite engine/hostload)
 
-.PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-advice conformance-yaml e2e e2e-istio
+.PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-advice conformance-yaml conformance-kustomize e2e e2e-istio
 .PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes licenses
 
 # Envoy's API takes minutes to compile, and any other compiler flag or CGO_ENABLED would compile it again. So these targets keep
@@ -156,6 +156,7 @@ conformance: build
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -tags e2e -run '^Test(Guide|StartUp|Outage)' ./conformance/e2e || failed=1; \
 	$(MAKE) conformance-advice || failed=1; \
 	$(MAKE) conformance-yaml || failed=1; \
+	$(MAKE) conformance-kustomize || failed=1; \
 	exit $$failed
 
 # Envoy runs the clusters that result from following the advice of why and validate.
@@ -168,6 +169,11 @@ MUTANTS ?= 5000
 conformance-yaml:
 	sh conformance/install $(ENVOY_VERSION)
 	$(GO) test -count=1 -v -run '^TestEnvoyMutants$$' ./internal/read/document -envoy $(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy -envoy-random $(MUTANTS)
+
+# The ConfigMaps and Secrets of generated kustomizations. Needs micromamba.
+conformance-kustomize:
+	conformance/e2e/install kustomize
+	$(GO) run ./conformance/kustomize -kustomize .conformance/peers/kustomize/bin/kustomize $(KUSTOMIZEFLAGS)
 
 # Other control planes and clients on loopback; conformance/e2e/install lists the tools that this needs.
 e2e: build

@@ -206,6 +206,12 @@ func (e *evaluation) finish() {
 	}
 
 	e.Objects = slices.DeleteFunc(e.Objects, func(o *Object) bool { return e.isDeleted[o] })
+	for _, namesakes := range grouping.By(e.Objects, func(o *Object) k8s.ID { return normal(o.ID) }) {
+		if len(namesakes) > 1 {
+			e.report(Place{File: e.File}, Conflict, "%d objects get the name %s", len(namesakes), namesakes[0].ID)
+		}
+	}
+
 	e.Includes = grouping.Distinct(e.Includes)
 	e.Manifests = grouping.Distinct(e.Manifests)
 	e.Removed = grouping.Distinct(e.Removed)

@@ -63,7 +63,7 @@ func (o *Object) referent(byName map[k8s.ID][]*Object, kind, name string) *Objec
 
 	var found *Object
 	for _, c := range candidates {
-		if c.MayShareNamespace(o.ID) && (found == nil || c.affixes == o.affixes && found.affixes != o.affixes) {
+		if c.MayShareNamespace(o.ID) && (found == nil || c.Affixes == o.Affixes && found.Affixes != o.Affixes) {
 			found = c
 		}
 	}

@@ -25,6 +25,8 @@ func sections() []string { return []string{sectionData, sectionBinary, sectionSt
 type Object struct {
 	// ID has the namespace and name that the build gives, without the hash of a generator.
 	k8s.ID
+	// Affixes are the prefixes and suffixes that its name was given.
+	Affixes string
 	// Place is that of its manifest or generator.
 	Place
 	// Node is the object as its manifest has it. It is invalid for a generated one.
@@ -38,9 +40,8 @@ type Object struct {
 	// Mounts are the ConfigMaps and Secrets of the build that a workload's containers see.
 	Mounts []Mount
 
-	ids     []k8s.ID // all that it has had, by any of which a generator or patch finds it
-	affixes string   // the prefixes and suffixes that its name was given
-	keys    map[slot]*Key
+	ids  []k8s.ID // all that it has had, by any of which a generator or patch finds it
+	keys map[slot]*Key
 }
 
 func newObject(id k8s.ID, at Place) *Object { return &Object{ID: id, Place: at, ids: []k8s.ID{id}} }

@@ -20,10 +20,10 @@ func (e *evaluation) apply(edit *Edit) {
 		case edit.Means == Namespace:
 			e.rename(o, cmp.Or(edit.Node.Text(), o.Namespace), o.Name)
 		case edit.Means == Prefix:
-			o.affixes = edit.Node.Text() + o.affixes
+			o.Affixes = edit.Node.Text() + o.Affixes
 			e.rename(o, o.Namespace, edit.Node.Text()+o.Name)
 		case edit.Means == Suffix:
-			o.affixes += edit.Node.Text()
+			o.Affixes += edit.Node.Text()
 			e.rename(o, o.Namespace, o.Name+edit.Node.Text())
 		case edit.Target.Conditions != "":
 			o.Edits = append(o.Edits, edit)
