@@ -33,6 +33,8 @@ func growth(ctx context.Context, w io.Writer, o options, p programs) (missed int
 		{name: "growth: validate on 5,000 routed subsets in one cluster, against 500", size: 5000, files: routedSubsets, args: command{"validate", "."}},
 		{name: "growth: the gate on 400 reordered routes, against 40", size: 400, files: reorderedRoutes, args: gate},
 		{name: "growth: edit --all that drains a zone in 500 files, against 50", size: 500, files: clustersWithEDSFiles, args: drain},
+		{name: "growth: validate on 200 Kustomize overlays, against 20", size: 200, files: overlays, args: command{"validate", "."}},
+		{name: "growth: the gate on 200 Kustomize overlays, against 20", size: 200, files: overlays, args: gate},
 		{name: "growth: why on a bootstrap with 1,500 routes, against 150", size: 1500, files: staticRoutes, args: command{"why", "."}},
 	} {
 		if !o.wants(r.name) {

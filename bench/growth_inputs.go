@@ -57,6 +57,24 @@ func clustersWithEDSFiles(n, hosts int) map[string]string {
 	return files
 }
 
+// overlays returns a Kustomize base, n overlays that replace its hosts, and a kustomization that collects them.
+func overlays(n, hosts int) map[string]string {
+	const overlay = "resources: [../../base]\nnamespace: site-%d\nconfigMapGenerator: [{name: envoy, behavior: merge, files: [service-0.yaml]}]\n"
+
+	files := map[string]string{
+		"fleet/kustomization.yaml": "resources: " + numberedList(n, "../sites/site-#") + "\n",
+		"base/kustomization.yaml":  "configMapGenerator: [{name: envoy, files: [envoy.yaml, eds/service-0.yaml, eds/service-1.yaml]}]\n",
+	}
+	for name, text := range clustersWithEDSFiles(2, usualHosts) {
+		files["base/"+name] = text
+	}
+	for i := range n {
+		files[fmt.Sprintf("sites/site-%d/kustomization.yaml", i)] = fmt.Sprintf(overlay, i)
+		files[fmt.Sprintf("sites/site-%d/service-0.yaml", i)] = edsFiles(1, hosts)["eds/service-0.yaml"]
+	}
+	return files
+}
+
 // proxyWithChains returns a proxy with one listener and one cluster.
 func proxyWithChains(chains string, hosts int) map[string]string {
 	files := clustersWithEDSFiles(1, hosts)

@@ -1,6 +1,7 @@
 package eds
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,11 +19,20 @@ func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 		return
 	}
 	text := n.Text()
-	if !hasEnvoyMark([]byte(text)) || !strings.Contains(text, "\n") && !isConfigLine(text) {
+	isMarked := hasEnvoyMark([]byte(text)) || isOutput(r.name) && hasConfigMark([]byte(text))
+	if !isMarked || !strings.Contains(text, "\n") && !isConfigLine(text) {
 		return
 	}
+	r.readKey(folder, key, n)
+}
+
+// readKey adds what the text of the string n has.
+func (r *reader) readKey(folder document.Node, key string, n document.Node) {
 	inner := r.inside(key, n)
 	inner.readEmbedded()
+	if r.opts.Keys != nil || isOutput(r.name) { // all keys are known, so one that nothing refers to is served
+		inner.findConfigs()
+	}
 	for _, res := range inner.file.Resources {
 		if !res.Embedded {
 			res.Embedded, res.host, res.folder = true, n, folder
@@ -32,6 +42,11 @@ func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 	r.adoptConfigs(inner, n, folder)
 	r.file.AllClusters = r.file.AllClusters || inner.file.AllClusters
 	r.file.Embedded = append(append(r.file.Embedded, inner.file.Docs...), inner.file.Embedded...)
+}
+
+// hasConfigMark reports whether a text names the type of a listener or a route configuration.
+func hasConfigMark(text []byte) bool {
+	return bytes.Contains(text, []byte(listenerMessage)) || bytes.Contains(text, []byte(routeConfigMessage))
 }
 
 // inside is a reader of the text under a key.

@@ -68,6 +68,7 @@ func (r *reader) followFiles() {
 	}
 	// A key that was read in the context of its bootstrap is not checked again on its own.
 	r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return f.keys[res.host] })
+	r.file.Configs = slices.DeleteFunc(r.file.Configs, func(c *Config) bool { return f.keys[c.Entry.host] && c.Entry.Shape != ShapeBootstrap })
 }
 
 type follower struct {
@@ -171,7 +172,11 @@ func (r *reader) addAssignmentsOf(entry *Resource, assignments []*Resource) {
 
 // open reads a file that an entry references. The error completes a sentence about that file.
 func (f *follower) open(entry *Resource, written string, kind fileKind) (*File, error) {
-	if folder, ok := f.folderWith(entry, path.Base(written)); ok && !f.isMapped(written) {
+	if f.opts.Keys != nil {
+		if key, src, ok := f.opts.Keys.Follow(written); ok {
+			return f.openBuiltKey(key, src, kind)
+		}
+	} else if folder, ok := f.folderWith(entry, path.Base(written)); ok && !f.isMapped(written) {
 		return f.openKey(folder, path.Base(written), kind), nil
 	}
 

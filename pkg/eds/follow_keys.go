@@ -109,7 +109,11 @@ func (f *follower) openManifest(name string, src []byte) *manifest {
 
 // openKey reads the text under a key.
 func (f *follower) openKey(in folder, key string, kind fileKind) *File {
-	n := envoyjson.Child(in.data, key).Target()
+	return f.openText(in, key, envoyjson.Child(in.data, key).Target(), kind)
+}
+
+// openText reads the text of a key, which is the string n.
+func (f *follower) openText(in folder, key string, n document.Node, kind fileKind) *File {
 	sub := in.manifest.inside(key, n)
 	sub.Loader = f.loaderFor(kind)
 	sub.kind = kind

@@ -49,6 +49,8 @@ type Options struct {
 	// ReadFile reads an EDS file that a bootstrap names and returns the name to show for it; nil: none is followed.
 	// With fs.ErrNotExist the name is the path, unless that was mapped to another place.
 	ReadFile func(bootstrap, path string) (name string, src []byte, err error)
+	// Keys, if set, comes before ReadFile.
+	Keys KeySource
 }
 
 // Loader finds and decodes the assignments of inputs. It may be used by several goroutines.
@@ -110,6 +112,12 @@ type FollowedFile struct {
 func (l *Loader) Load(name string, src []byte, named bool) *File {
 	in := &reader{Loader: l, file: &File{Name: name}, name: name, src: src, suffix: suffixOf(name), named: named}
 	in.withBudget(func() {
+		if l.opts.Keys != nil {
+			if keys, hasKeys := l.opts.Keys.KeysIn(name); hasKeys {
+				in.readKeys(keys)
+				return
+			}
+		}
 		in.read()
 		in.findConfigs()
 	})

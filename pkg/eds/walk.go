@@ -278,7 +278,7 @@ func (r *reader) shape(n document.Node, shape Shape) {
 	case ShapeCluster:
 		r.cluster(n, r.clusterPlace(ShapeCluster, 0))
 	default:
-		if r.isMarked() || isCiliumConfig(n) {
+		if r.isMarked() || isCiliumConfig(n) || isOutput(r.name) {
 			r.search(n, 0)
 		}
 	}

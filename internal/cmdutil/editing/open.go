@@ -47,7 +47,11 @@ type surroundings struct {
 
 func (r *Request) surroundingsOf(ctx context.Context, chosen []*input.File) surroundings {
 	nearby := r.Scope.Neighbours(ctx, chosen)
-	return surroundings{nearby, workspace.UsesIn(slices.Concat(r.Scope.Loaded, nearby.Files))}
+
+	// A file that is a key of a kustomization has only the partners that its builds give it.
+	deployed, isKey := r.Scope.Workspace.Deployed(ctx, r.Scope.Paths, chosen)
+	others := slices.DeleteFunc(slices.Concat(r.Scope.Loaded, nearby.Files), func(f *workspace.File) bool { return isKey(f.Name) })
+	return surroundings{nearby, workspace.UsesIn(slices.Concat(others, deployed))}
 }
 
 // open reads the chosen files of an edit. If linked is set, their assignments are validated with the clusters that use

@@ -28,6 +28,7 @@ const (
 	ofOther subject = iota
 	ofMeshObject
 	ofProxy
+	ofKey // a file in a ConfigMap whose mounts are unknown
 )
 
 func (e *effect) add(file string, lines ...string) {
@@ -97,6 +98,11 @@ func (s *survey) addObjects(all effects) {
 	for _, o := range s.maps {
 		if isMounted[o] || s.isRelevantMap(o) {
 			all.add(s.describeMap(o))
+		}
+		for _, key := range o.Keys() {
+			if !isMounted[o] && key.Form == kustomize.WholeFile && s.reading(key.File) != Unread {
+				all.add(effect{subject: ofKey, lines: []string{"the key " + key.Name}, files: []string{key.File}})
+			}
 		}
 	}
 }
@@ -227,7 +233,6 @@ func (s *survey) describeMap(o *kustomize.Object) (e effect) {
 		if !isCompared || len(edits.lines) > 0 {
 			s.addKeys(&e, o, key.Name)
 		}
-		e.lines = append(e.lines, key.Name+" is from "+key.File)
 	}
 	return e
 }

@@ -142,12 +142,15 @@ func (a *Advisor) suspectsIn(dir string) map[string]bool {
 func (a *Advisor) changedEffects(was, now effects) (changed []effect) {
 	for text, e := range now {
 		isCopy := (was == nil || e.subject == ofProxy) && !was.has(text) && a.before.hasEffect(text)
-		if !was.has(text) && !isCopy {
+		if !was.has(text) && !isCopy && e.subject != ofKey {
 			changed = append(changed, e)
 		}
 	}
 	for text, e := range was {
 		isHarmless := now == nil && (e.subject != ofMeshObject || a.after.hasEffect(text))
+		if e.subject == ofKey && !a.after.catalog.isFile(e.files[0]) { // otherwise a bootstrap would still seem to load the file
+			isHarmless = true
+		}
 		if !now.has(text) && !isHarmless {
 			changed = append(changed, e)
 		}

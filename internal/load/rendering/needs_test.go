@@ -142,6 +142,7 @@ func TestKustomizationsThatNeedRendering(t *testing.T) {
 		{"field that is not copied", replacement("ConfigMap", "data.[eds.yaml]"), texts{"base/source.yaml": "{kind: Service, metadata: {name: web}, spec: {a: 1, b: 2}}"}, false},
 		{"key that is not replaced", replacement("ConfigMap", "data.[eds.yaml]"), texts{"base/envoy.yaml": "static_resources: {a: b}"}, false},
 		{"annotation beside a remote base", remote("1", ""), remote("1", "commonAnnotations: {a: b}"), false},
+		{"new hosts", nil, texts{"prod/": onBase + "configMapGenerator: [{name: proxy, behavior: merge, files: [eds.yaml, b-eds.yaml]}]", "prod/eds.yaml": "b", "prod/b-eds.yaml": "b"}, false},
 		{"new overlay", nil, texts{"dev/": onBase}, false},
 
 		{"moved mount", nil, manifest("mountPath: /etc/envoy", "mountPath: /etc/proxy"), true},
@@ -153,6 +154,8 @@ func TestKustomizationsThatNeedRendering(t *testing.T) {
 		{"merged mount", nil, mergePod("{containers: [{name: proxy, volumeMounts: [{name: own, mountPath: /etc/envoy}]}]}"), true},
 		{"deleted container", nil, mergePod("{containers: [{name: proxy, $patch: delete}]}"), true},
 		{"renamed map", nil, texts{"base/": strings.Replace(overlays()["base/"], "name: proxy", "name: other", 1)}, true},
+		{"dropped key without mounts", texts{"base/": "configMapGenerator: [{name: proxy, files: [envoy.yaml, eds.yaml]}]"},
+			texts{"base/": "configMapGenerator: [{name: proxy, files: [envoy.yaml]}]"}, true},
 		{"mounted script", nil, texts{"base/filter.lua": "b"}, true},
 		{"patched route", nil, operation("name: web", "op: remove, path: /spec/http/0"), true},
 		{"Istio's label", nil, overlay(mergeRoute + "istio.io/rev: b}}}'}]"), true},

@@ -10,6 +10,7 @@
 //     - What is no plain configuration: captured.go, logs.go, generator.go, client_status.go and unrelated.go.
 //     - Placeholders: variables.go and template*.go.
 //     - Facts from outside a file: cluster*.go for --cluster, and node.go for Envoy's command line.
+//     - The keys of Kustomize builds, each proxy of which is read and linked on its own: builds*.go.
 //  3. Translate adds what istiod generates: istio.go, environments.go and kustomize.go.
 //  4. Search finds the neighbours, which are the files outside the inputs that use them: neighbours*.go, and change*.go for a
 //     comparison with a revision. left_out*.go names the proxies that it could not use.

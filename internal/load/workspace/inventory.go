@@ -35,6 +35,11 @@ type Inventory struct {
 	// Parts has the inventory of each rendering by its name, and that of the other inputs under "". It is nil without renderings.
 	Parts map[string]*Inventory
 
+	// Built has the proxies of the project's Kustomize builds. The fields above have the content of the selected ones.
+	Built []*BuiltProxy
+
+	builds          *builds
+	otherInputs     *Inventory
 	configs         map[string]*File // by the file that holds a bootstrap, listener or route configuration
 	leftOut         *leftOutFinder
 	omitConfigNotes bool
@@ -70,7 +75,7 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	if !inv.isCompared { // a comparison has them only for its new side
 		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, p.notes, w.VariantNotes(p.files))
 	}
-	if c := w.config.Change; c != nil && p.rendering == "" && w.config.Input.Tree != c.Old {
+	if c := w.config.Change; c != nil && p.rendering == "" && p.group == nil && w.config.Input.Tree != c.Old {
 		inv.Notes = append(inv.Notes, c.notes...)
 	}
 	inv.Unnamed = findUnnamed(p.files)

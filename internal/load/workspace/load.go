@@ -45,6 +45,7 @@ type File struct {
 	// Rendering is set if the file is the output of a command.
 	Rendering *rendering.Output
 
+	group    *keyGroup              // set if the file was read for a Kustomize build
 	original []byte                 // as read
 	report   func() validate.Report // see Report
 	template *template              // nil for most files
@@ -62,8 +63,6 @@ type File struct {
 	isNeighbour bool
 	// hasStandIn is set for a template among the inputs if a neighbour with samples, which isStandIn, takes its place in linking.
 	hasStandIn, isStandIn bool
-	// listings is deployment.Inputs.Listings, for all files of a part.
-	listings func() map[string]deployment.Listing
 	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
 	isCompared func(name string) bool
 	// lendsRoutes is set for a neighbour that is read only for the routes to a served cluster.
@@ -288,7 +287,7 @@ func inputsAmong(files []*File) deployment.Inputs {
 		switch {
 		case f.isNeighbour:
 			neighbours = append(neighbours, f)
-		case f.Named:
+		case f.Named, f.group != nil: // a build deploys its files together
 			named = append(named, f)
 		case !f.Skipped || f.Referenced:
 			given = append(given, f)
@@ -302,9 +301,6 @@ func inputsAmong(files []*File) deployment.Inputs {
 	}
 	inputs.Templates = grouping.Set(namesOf(slices.DeleteFunc(neighbours, func(f *File) bool { return !f.isStandIn })), itself)
 	inputs.Registries = registriesOf(files)
-	if len(files) > 0 {
-		inputs.Listings = files[0].listings
-	}
 	return inputs
 }
 

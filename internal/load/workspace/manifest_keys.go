@@ -83,7 +83,7 @@ func (w *Workspace) KeysIn(name string) []k8s.StoredKey {
 // KeysBeside returns the keys of other manifests that a path in a file can mean. It is for the paths that the loader does not
 // follow, such as that of a script.
 func (w *Workspace) KeysBeside(f *File, name string) []k8s.StoredKey {
-	if !f.isManifest || len(f.Embedded) == 0 {
+	if !f.isManifest || len(f.Embedded) == 0 || w.keys != nil {
 		return nil
 	}
 	if _, data, err := w.ReadReferenced(f.Name, name); err == nil && !k8s.IsManifest(data) {

@@ -13,9 +13,14 @@ import (
 // the resources of those keys.
 
 // followedManifests returns the texts of the manifests among the files that a manifest references.
-func followedManifests(f *eds.File) (manifests []*eds.File) {
+func followedManifests(f *eds.File) []*eds.File {
+	return followedTexts(f, func(text eds.FollowedFile) bool { return k8s.IsManifest(text.Source) })
+}
+
+// followedTexts returns the documents of those referenced files that hold keys.
+func followedTexts(f *eds.File, holdsKeys func(eds.FollowedFile) bool) (manifests []*eds.File) {
 	for _, text := range f.FollowedDocs {
-		if !k8s.IsManifest(text.Source) {
+		if !holdsKeys(text) {
 			continue
 		}
 
@@ -59,7 +64,7 @@ func (f *File) WithAllKeys() *File {
 func handOverKeys(files []*File) {
 	var referrers []*File
 	for _, f := range files {
-		if len(f.Manifests) > 0 && len(f.Followed) > 0 {
+		if len(f.Manifests) > 0 && len(f.Followed) > 0 && f.group == nil { // a build reads each key once
 			referrers = append(referrers, f)
 		}
 	}

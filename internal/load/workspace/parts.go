@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"sync"
+	"slices"
 
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -14,8 +14,10 @@ import (
 
 // part is a group of inputs that are linked together: one rendering, or all other inputs.
 type part struct {
-	rendering string // the name of that input
+	rendering string    // the name of that input
+	group     *keyGroup // or one proxy of a Kustomize build
 	files     []*File
+	builds    *builds        // only the first has it
 	notes     diag.Notes     // about the proxies that were left out
 	mesh      Mesh           // of all parts; only the first has it
 	leftOut   *leftOutFinder // likewise
@@ -25,8 +27,9 @@ type part struct {
 // and a file for each sidecar that Config.Istio asks for.
 func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) ([]*part, error) {
 	inputs, err := w.findWithPages(ctx, args)
-	files := w.readAll(ctx, inputs)
-	direct := &part{mesh: w.translate(ctx, files, args)}
+	builds := w.findBuilds(ctx, args, inputs)
+	files := builds.readOthers(ctx, inputs)
+	direct := &part{builds: builds, mesh: w.translate(ctx, files, args)}
 	parts := []*part{direct}
 	for _, f := range files {
 		if f.Rendering != nil {
@@ -37,11 +40,6 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 	}
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
-	names := namesOf(files) // now, because the check of a template changes its file while others are being checked
-	listings := sync.OnceValue(func() map[string]deployment.Listing { return rendering.Listings(w.config.Input.Tree, names) })
-	for _, f := range direct.files {
-		f.listings = listings
-	}
 	neighbours, seen := w.linkWithNeighbours(ctx, direct.files, use)
 	if w.config.Compared {
 		seen = w.config.Change.sightings()
@@ -53,6 +51,7 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 		Link(p.files)
 	}
 
+	parts = append(parts, builds.parts()...)
 	lenders := w.routeLenders(direct.files)
 	for _, p := range parts {
 		for _, f := range p.files {
@@ -75,6 +74,13 @@ func (w *Workspace) routeLenders(files []*File) func() []*deployment.Deployment 
 
 // inventoryOf returns the inventory of all parts.
 func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
+	rest, err := w.inventoryOfOthers(slices.DeleteFunc(slices.Clone(parts), func(p *part) bool { return p.group != nil }))
+	all, buildErr := parts[0].builds.withBuilds(rest)
+	return all, errors.Join(err, buildErr)
+}
+
+// inventoryOfOthers is inventoryOf for the parts that are no builds.
+func (w *Workspace) inventoryOfOthers(parts []*part) (*Inventory, error) {
 	if !w.config.Compared { // a comparison asks only about the hosts that change
 		parts[0].notes = parts[0].leftOut.notes(parts[0].files, w.config.Subject)
 	}

@@ -24,6 +24,12 @@ type PathMapping struct{ From, To string }
 // Unless Config.PathMap translates the path, it tries the path itself and its endings in and near the directory of that other
 // file, and last the top of the work tree.
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
+	if w.keys != nil {
+		if found, text, isKnown, err := w.keys.readReferenced(name); isKnown {
+			return found, text, err
+		}
+	}
+
 	name, candidates := w.placesOf(from, name)
 	missing := fs.ErrNotExist
 	for place := range candidates {

@@ -13,6 +13,12 @@ import (
 // findTemplate returns the only template of a missing file in the first place that has any, such as lds.template.yaml for
 // /etc/envoy/lds.yaml. The name is empty if there is none.
 func (w *Workspace) findTemplate(from, missing string) (name string, text []byte) {
+	if w.keys != nil {
+		if name, text, isKnown := w.keys.findTemplate(missing); isKnown {
+			return name, text
+		}
+	}
+
 	_, candidates := w.placesOf(from, missing)
 	for candidate := range candidates {
 		templates := w.templatesIn(path.Dir(candidate))[path.Base(candidate)]

@@ -39,6 +39,9 @@ type template struct {
 // missing or have placeholders for values.
 func (f *File) Unevaluated() bool { return f.template != nil && f.template.unevaluated }
 
+// Chart returns the directory of the Helm chart that the file is a template of, or "".
+func (f *File) Chart() string { return cmp.Or(f.template, &template{}).chart }
+
 // IsTemplate reports whether the file is a template, whether or not its placeholders were filled in.
 func (f *File) IsTemplate() bool { return f.template != nil }
 

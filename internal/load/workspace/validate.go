@@ -107,7 +107,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		case f.sidecar != nil:
 			reports[i] = f.checkGenerated()
 		case f.template != nil && !f.isLoadedByNeighbour():
-			reports[i] = w.checkTemplate(f, filter)
+			reports[i] = w.workspaceOf(f).checkTemplate(f, filter)
 		default:
 			options := w.optionsFor(f)
 			options.Responses = f.responses
@@ -120,6 +120,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		f.addMeshFindings(&reports[i], problems)
 	}
 
+	parts[0].builds.judge(ctx, files, reports)
 	out := w.merge(files, reports)
 	if len(out.Clients) == 0 {
 		out.Clients = w.config.Profile.Validation.Clients
@@ -127,6 +128,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files), w.skippedAssignmentNotes(files), unreadRoutesNotes(files))
 	out.Notes = append(out.Notes, parts[0].leftOut.notes(parts[0].files, "")...)
+	parts[0].builds.complete(out, files)
 	out.KnownNames = known
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)

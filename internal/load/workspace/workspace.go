@@ -103,6 +103,7 @@ type Workspace struct {
 	clientSigns   *sync.Map // the *clientSigns of each directory
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
+	keys        *keySource // set if the workspace reads one proxy of a Kustomize build
 	keyIndex    keyIndex
 	unlinked    *sync.Map // the number of keys for each keyUse that has none or several
 	ignoresKeys bool      // the workspace only finds out whether a manifest is a template
@@ -168,7 +169,7 @@ func newWorkspace(c Config) *Workspace {
 func (w *Workspace) derive() *Workspace {
 	derived := newWorkspace(w.config)
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
-	derived.clientSigns = w.clientSigns
+	derived.clientSigns, derived.keys = w.clientSigns, w.keys
 	derived.sampled, derived.variables = w.sampled, w.variables
 	derived.unlinked, derived.ignoresKeys = w.unlinked, w.ignoresKeys
 	return derived
@@ -192,7 +193,7 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 		}
 	}
 	options := c.Input
-	options.Include = slices.Concat(options.Include, placeholder.SourceGlobs(), generatorGlobs())
+	options.Include = slices.Concat(options.Include, placeholder.SourceGlobs(), generatorGlobs(), []string{"Kustomization"})
 	files, err := input.Find(ctx, paths, options)
 	files = slices.DeleteFunc(files, func(f *input.File) bool { return c.isRendered(f.Name) })
 	return append(files, external...), err
@@ -233,7 +234,10 @@ func (w *Workspace) loaderFor(p Profile, isManifest bool) *eds.Loader {
 	defer w.mu.Unlock()
 	if w.loaders[key] == nil {
 		read := w.readSubstituted
-		if isManifest && !w.ignoresKeys {
+		var keys eds.KeySource
+		if w.keys != nil {
+			keys = w.keys
+		} else if isManifest && !w.ignoresKeys {
 			read = w.readForManifest
 		}
 		w.loaders[key] = eds.NewLoader(eds.Options{
@@ -244,6 +248,7 @@ func (w *Workspace) loaderFor(p Profile, isManifest bool) *eds.Loader {
 			Limits:             document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
 			ShareMetadata:      true, // whatever changes an endpoint works on a copy
 			ReadFile:           read,
+			Keys:               keys,
 		})
 	}
 	return w.loaders[key]

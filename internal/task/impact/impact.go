@@ -16,7 +16,7 @@ import (
 // CompareAll finds every difference in meaning between two sides, and sorts the changes by their effect.
 func CompareAll(before, after side.Side, o match.Options) (*result.Report, error) {
 	warnings := files.MeshWarnings(before, after, o)
-	report, err := compareParts(before, after, o)
+	report, err := compareBuilds(before, after, o)
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,9 @@ func compareParts(before, after side.Side, o match.Options) (*result.Report, err
 	if before.Parts == nil || after.Parts == nil || !slices.Equal(before.Workspace.Renderings().Names(), names) {
 		return comparePart(before, after, o) // a rendering may be compared with any other input
 	}
-	o.Meshes = compareMeshes(before, after)
+	if o.Meshes == nil {
+		o.Meshes = compareMeshes(before, after)
+	}
 	all, err := comparePart(narrowed(before, before.Parts[""]), narrowed(after, after.Parts[""]), o)
 	if err != nil {
 		return nil, err

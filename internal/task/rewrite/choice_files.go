@@ -57,7 +57,7 @@ func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (
 
 	own := s.withAssignment(c.Name)
 	loaded, unread, leftAlone := c.loadedCandidates(s, own)
-	warnings := slices.Concat(s.missing, s.leftAloneWarnings(leftAlone, selectors))
+	warnings := slices.Concat(s.missing, s.chartWarnings(), s.leftAloneWarnings(leftAlone, selectors))
 	hasCandidates := len(own)+len(loaded) > 0
 	if !hasCandidates && len(unread) > 0 {
 		return Chosen{}, append(warnings, unreadWarnings(unread[1:])...), unreadError(unread[0])

@@ -27,6 +27,19 @@ func unreadWarnings(unread []workspace.Loaded) (warnings diag.Notes) {
 	return grouping.Distinct(warnings)
 }
 
+// chartWarnings names the charts with Envoy configuration, which may get the same endpoints from their values.
+func (s *Scope) chartWarnings() diag.Notes {
+	var charts []string
+	for _, f := range s.Loaded {
+		if f.Unevaluated() && f.Chart() != "" {
+			charts = append(charts, f.Chart())
+		}
+	}
+	return grouping.Map(grouping.Distinct(charts), func(chart string) diag.Note {
+		return diag.Notef("file-not-edited", "left out the chart %s, because its endpoints come from templates and values", chart)
+	})
+}
+
 // leftAloneWarnings names the files in which the edit matches, but for which its paths do not stand.
 func (s *Scope) leftAloneWarnings(leftAlone []workspace.Loaded, selectors Selectors) (warnings diag.Notes) {
 	const text = "did not change %s, because %v; to edit it, name it before the verb"

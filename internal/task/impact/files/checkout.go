@@ -44,7 +44,10 @@ func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
 	}
 
 	var scope checkout.Scope
-	readings := readingsOf(slices.Concat(c.Old.Files, c.New.Files), &scope)
+	readings := readingsOf(slices.Concat(c.Old.Files, c.New.Files, c.Checkout.Built), &scope)
+	for _, name := range slices.AppendSeq(slices.Clone(c.Checkout.Reported), maps.Keys(reported)) {
+		readings[scope.RealPath(name)] = max(readings[scope.RealPath(name)], rendering.PartlyRead)
+	}
 	c.advisor = rendering.NewAdvisor(c.Checkout.Catalogs, configuresProxy, func(path string) rendering.Reading { return readings[path] })
 	c.needsRendering = map[string]bool{}
 
@@ -56,7 +59,7 @@ func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
 			continue
 		}
 
-		understood := readings[scope.RealPath(name)] != rendering.Unread || reported[name]
+		understood := readings[scope.RealPath(name)] != rendering.Unread
 		needs := c.advisor.Needs(name)
 		inScope := c.Checkout.InScope(name)
 		needs = slices.DeleteFunc(needs, func(n rendering.Need) bool { return !inScope && !slices.ContainsFunc(n.Dirs, c.Checkout.InScope) })
@@ -130,7 +133,7 @@ func readingsOf(files []*workspace.File, scope *checkout.Scope) map[string]rende
 
 		for _, name := range result.FileNames(f) {
 			reading := rendering.WhollyRead
-			if name == f.Name && f.IsForeign() {
+			if name == f.Name && f.IsForeign() || f.LoadsKeysOf(name) {
 				reading = rendering.PartlyRead
 			}
 			path := scope.RealPath(name)

@@ -53,7 +53,9 @@ func (c *Comparer) Compare() error {
 		}
 		shared = append(shared, sharedFiles(p, c.Shared)...)
 		c.compareReferences(p, reported)
-		c.compareLocations(p)
+		if !c.New.Workspace.IsBuild() { // a key's file may be anywhere
+			c.compareLocations(p)
+		}
 		if c.BothWhole() && renamesBootstrap(p) {
 			renamed = append(renamed, p.New.Name+" for "+path.Base(p.Old.Name))
 		}

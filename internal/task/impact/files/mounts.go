@@ -20,7 +20,7 @@ import (
 // that mount other configuration than before.
 func (c *Comparer) compareMounts() error {
 	before, after := c.Old.AllMounts(), c.New.AllMounts()
-	if len(before) == 0 {
+	if len(before) == 0 || c.Old.Workspace.IsBuild() { // the workloads of a build are among the other inputs
 		return nil
 	}
 

@@ -100,7 +100,7 @@ func (c *Comparer) unfollowedPaths(p result.FilePair) []string {
 		key := path.Base(name)
 		isStillFollowed := len(wasRead[key]) > 0 && hasKey[key]
 		isInOtherInputs := c.New.Workspace.IsAmbiguous(p.New, name) && len(keyTexts(p.Old.File, name)) == 0
-		return isStillFollowed || isInOtherInputs || c.Unlinked.Paths[match.PathUse{File: p.New, Path: name}]
+		return isStillFollowed || c.New.Workspace.FollowsKey(name) || isInOtherInputs || c.Unlinked.Paths[match.PathUse{File: p.New, Path: name}]
 	})
 }
 
@@ -140,6 +140,10 @@ func loadedEDSPaths(f *workspace.File) map[string]bool {
 
 // readReferenced also finds a file among the keys of the ConfigMaps in the file that refers to it, or beside that.
 func readReferenced(s *side.Index, from *workspace.File, name string) (found string, data []byte, err error) {
+	if s.Workspace.IsBuild() {
+		return s.Workspace.ReadReferenced(from.Name, name)
+	}
+
 	switch texts := keyTexts(from.File, name); {
 	case len(texts) > 1 && s.Workspace.IsUnlinked(from, name): // any of them may be the one that is mounted
 		slices.Sort(texts)

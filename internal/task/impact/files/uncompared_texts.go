@@ -114,7 +114,7 @@ func unevaluatedParts(s side.Side, f *workspace.File) ([]*textPart, []*meshObjec
 	}
 
 	t := &textPart{file: f.Name, data: data}
-	mayHaveResources := !side.IsConfiguration(f) && f.SkipReason != eds.SkippedReport
+	mayHaveResources := !side.IsConfiguration(f) && f.SkipReason != eds.SkippedReport && f.SkipReason != workspace.SkippedBuilt
 	switch {
 	case hasOnlyComments(data):
 		return nil, nil, nil

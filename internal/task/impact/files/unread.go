@@ -169,7 +169,7 @@ func (c *Comparer) countFiles(compared map[string]bool) {
 
 // isUnreadFile reports whether the loader took nothing from a file.
 func isUnreadFile(f *workspace.File) bool {
-	return f.Skipped && len(f.Configs) == 0
+	return f.Skipped && len(f.Configs) == 0 && f.SkipReason != workspace.SkippedBuilt
 }
 
 // sameFile reports whether both sides have a file with the same text.

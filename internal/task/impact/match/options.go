@@ -43,4 +43,8 @@ type Checkout struct {
 	Gated bool
 	// LentClusters is a glob of --cluster that could not be applied to the revision, whose assignments get the new clusters.
 	LentClusters string
+	// Built has the files of both sides that were compared in their Kustomize builds, and Reported those that these refer to and
+	// that have a result.
+	Built    []*workspace.File
+	Reported []string
 }

@@ -38,7 +38,7 @@ func WithManifests(f *workspace.File) []*eds.File { return append([]*eds.File{f.
 
 // KeysOf returns the keys of a file that embeds Envoy configuration, and of the manifests that it loads.
 func KeysOf(f *workspace.File) []Mount {
-	if len(f.Embedded) == 0 {
+	if len(f.Embedded) == 0 && len(f.Manifests) == 0 {
 		return nil
 	}
 	return slices.Concat(grouping.Map(WithManifests(f), keysIn)...)

@@ -1,0 +1,338 @@
+package workspace
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/skim"
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// Each kustomization is an environment. This file finds the proxies in their builds, and selects those that concern the inputs.
+
+// builds has the kustomizations of the project, as one run sees them.
+type builds struct {
+	w       *Workspace
+	inputs  map[string]*input.File // by real path
+	named   map[string]bool        // the real paths of the arguments
+	all     []*kustomize.Build
+	proxies []*BuiltProxy
+	keys    map[keyPlace]*builtKey
+	inline  map[string][]*builtKey    // by real path
+	harmed  map[findingPlace][]string // the builds that have each error
+	reader  *kustomize.Reader
+	groups  map[string]*keyGroup // by signature
+	// isBuilt has the names of the inputs that are read only with their builds.
+	isBuilt   map[string]bool
+	isKeyOnly map[string]bool // see isKey
+}
+
+// BuiltProxy is one proxy of a Kustomize build, or the Envoy configuration that a build has without a bootstrap.
+type BuiltProxy struct {
+	// Dir is that of the kustomization.
+	Dir string
+	// Object names the ConfigMap or Secret with the bootstrap as the build does, and FirstName as its generator or manifest does.
+	Object, FirstName string
+	// IsSelected is set if an input is its kustomization or one of its files.
+	IsSelected bool
+
+	build *kustomize.Build
+	*keyGroup
+}
+
+// keyGroup is the keys of a proxy. The builds that have the same ones share it, so that it is loaded once.
+type keyGroup struct {
+	builds       *builds
+	signature    string
+	keys         []*builtKey            // that are read, even if nothing refers to them
+	byName       map[string][]*builtKey // all that a path may mean, from the likeliest ConfigMap
+	byPath       map[string]*builtKey   // those whose mounts are known
+	mounted      map[string]bool        // the directories that have no other files
+	removed      map[string]bool        // the names of keys that an overlay has removed
+	hasBootstrap bool
+
+	dirs []string // of the builds that no other includes, or else of all
+	// IsDeployed is unset if only builds that others include have the keys, and the user has named none of them.
+	IsDeployed bool
+	// isWhole is set if an input is the kustomization of such a build, which selects all its files.
+	isWhole bool
+	loaded  *loadedGroup
+}
+
+// findBuilds evaluates the kustomizations of the project, and loads the proxies that use any of the inputs.
+func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*input.File) *builds {
+	b := &builds{w: w, inputs: map[string]*input.File{}, keys: map[keyPlace]*builtKey{}, groups: map[string]*keyGroup{}, isBuilt: map[string]bool{}, inline: map[string][]*builtKey{}}
+	inputs = slices.DeleteFunc(slices.Clone(inputs), func(in *input.File) bool { return !w.isFileInput(in.Name) })
+
+	b.reader = kustomize.NewReader(kustomize.Options{Tree: w.config.Input.Tree, Checkout: w.checkoutOfBuild, MaxBytes: w.config.Input.MaxBytes})
+	b.all = b.reader.Builds(w.kustomizationsAround(ctx, b.reader, grouping.Map(inputs, func(in *input.File) string { return in.Name })))
+	b.all = slices.DeleteFunc(b.all, func(build *kustomize.Build) bool { return w.Uses(build.File) })
+	if len(b.all) == 0 {
+		return b
+	}
+
+	b.named = grouping.Set(args, w.scope.RealPath)
+	for _, in := range slices.Backward(inputs) {
+		b.inputs[w.scope.RealPath(in.Name)] = in
+	}
+	for _, build := range b.all {
+		b.addProxies(build)
+	}
+	b.selectProxies(ctx)
+	return b
+}
+
+func (w *Workspace) isFileInput(name string) bool {
+	return name != input.Stdin && w.config.External[name] == nil && w.config.Documents[name] == nil && w.config.Renderings.Named(name) == nil
+}
+
+// checkoutOfBuild confines a kustomization. Outside git, an overlay's base may be anywhere in the project.
+func (w *Workspace) checkoutOfBuild(file string) string {
+	if project := w.scope.Abs(w.scope.Project()); !w.scope.InRepository(file) && w.isBelow(project, file) {
+		return project
+	}
+	return w.scope.Of(file)
+}
+
+// nameOf returns the name by which reports call a file.
+func (b *builds) nameOf(realPath string) string {
+	if in := b.inputs[realPath]; in != nil {
+		return in.Name
+	}
+	return b.w.relativeName(realPath)
+}
+
+func (b *builds) addProxies(build *kustomize.Build) {
+	maps := b.mapsOf(build)
+	isTaken := map[*builtMap]bool{}
+	for _, m := range maps.all {
+		if !m.hasBootstrap {
+			continue
+		}
+
+		visible, mounts := maps.around(m)
+		for _, other := range visible {
+			isTaken[other] = true
+		}
+		b.addProxy(&BuiltProxy{Object: m.ID.String(), FirstName: m.FirstID().Name, build: build}, visible, mounts)
+	}
+
+	served := slices.DeleteFunc(slices.Clone(maps.all), func(m *builtMap) bool { return isTaken[m] || !m.hasConfiguration })
+	for _, together := range grouping.By(served, func(m *builtMap) string { return m.Namespace + "/" + m.Affixes }) {
+		b.addProxy(&BuiltProxy{Object: together[0].ID.String(), FirstName: together[0].FirstID().Name, build: build}, together, nil)
+	}
+}
+
+func (b *builds) addProxy(p *BuiltProxy, maps []*builtMap, mounts []kustomize.Mount) {
+	g := b.newGroup(p.build, maps, mounts)
+	if known := b.groups[g.signature]; known != nil {
+		g = known
+	}
+	b.groups[g.signature] = g
+	p.Dir, p.keyGroup = b.dirName(p.build), g
+	b.proxies = append(b.proxies, p)
+
+	isDeployed := !p.build.IsIncluded || b.named[p.build.Dir] || b.named[p.build.File]
+	if isDeployed && !g.IsDeployed {
+		g.IsDeployed, g.dirs = true, nil
+	}
+	if isDeployed == g.IsDeployed {
+		g.dirs = append(g.dirs, p.Dir)
+	}
+	g.isWhole = g.isWhole || b.isInput(p.build)
+}
+
+func (b *builds) isInput(build *kustomize.Build) bool {
+	return b.inputs[b.w.scope.RealPath(build.File)] != nil
+}
+
+func (b *builds) dirName(build *kustomize.Build) string {
+	return path.Dir(filepath.ToSlash(b.nameOf(build.File)))
+}
+
+func (b *builds) newGroup(build *kustomize.Build, maps []*builtMap, mounts []kustomize.Mount) *keyGroup {
+	g := &keyGroup{builds: b, byName: map[string][]*builtKey{}, byPath: map[string]*builtKey{}, mounted: map[string]bool{}, hasBootstrap: maps[0].hasBootstrap}
+	g.removed = grouping.Set(build.Removed, func(key *kustomize.Key) string { return key.Name })
+
+	var signature strings.Builder
+	byObject := map[*kustomize.Object]*builtMap{}
+	for _, m := range maps {
+		byObject[m.Object] = m
+		for _, key := range m.keys {
+			g.byName[key.Name] = append(g.byName[key.Name], key)
+			if m.hasConfiguration {
+				g.keys = append(g.keys, key)
+			}
+			fmt.Fprintln(&signature, key.Name, key.File, key.Span.Start)
+		}
+		signature.WriteString("\n")
+	}
+
+	for _, mount := range mounts {
+		m := byObject[mount.Object]
+		if m == nil {
+			continue
+		}
+
+		fmt.Fprintln(&signature, mount.Path, mount.Key, slices.Index(maps, m))
+		g.mounted[mount.Path] = mount.Key == "" && !m.IsPartial
+		for _, key := range m.keys {
+			if mount.Key == "" {
+				g.byPath[path.Join(mount.Path, key.Name)] = key
+			} else if mount.Key == key.Name {
+				g.byPath[mount.Path] = key
+			}
+		}
+	}
+
+	g.signature = signature.String()
+	return g
+}
+
+// selectProxies loads the proxies that may use an input, and selects those that do.
+func (b *builds) selectProxies(ctx context.Context) {
+	// Clusters from a flag, or the other side of a comparison, take the place of those that a file has in its builds.
+	needsKustomization := b.w.config.ClusterFile != "" || b.w.config.Compared && b.w.config.Change == nil
+	baseNames := map[string]bool{}
+	for file := range b.inputs {
+		baseNames[filepath.Base(file)] = true
+	}
+
+	var candidates []*keyGroup
+	for _, g := range grouping.Distinct(grouping.Map(b.proxies, func(p *BuiltProxy) *keyGroup { return p.keyGroup })) {
+		if g.isWhole || !needsKustomization && g.mayUse(baseNames) {
+			candidates = append(candidates, g)
+		}
+	}
+	parallel.For(len(candidates), 0, func(i int) { candidates[i].load(ctx) })
+
+	for _, p := range b.proxies {
+		usesInput := !needsKustomization && p.loaded != nil && len(p.loaded.inputs) > 0
+		p.IsSelected = b.isInput(p.build) || usesInput
+	}
+	if needsKustomization {
+		b.proxies = slices.DeleteFunc(b.proxies, func(p *BuiltProxy) bool { return !p.IsSelected })
+	}
+	b.markBuilt()
+}
+
+// mayUse reports whether an input is a key, or has the name of a file that a key refers to.
+func (g *keyGroup) mayUse(baseNames map[string]bool) bool {
+	for _, keys := range g.byName {
+		for _, key := range keys {
+			refersToInput := slices.ContainsFunc(key.references, func(name string) bool { return baseNames[name] && g.byName[name] == nil })
+			if g.builds.inputs[key.File] != nil || refersToInput {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// markBuilt finds the files that have no use outside their builds. A whole file that is deployed without a bootstrap may be served
+// to any proxy.
+func (b *builds) markBuilt() {
+	b.isKeyOnly = map[string]bool{}
+	mayBeServed := map[string]bool{}
+	for _, p := range b.proxies {
+		for _, key := range p.keys {
+			mayBeServed[key.File] = mayBeServed[key.File] || p.IsDeployed && !p.hasBootstrap
+			b.isKeyOnly[key.File] = (b.isKeyOnly[key.File] || key.isConfiguration) && !mayBeServed[key.File]
+		}
+	}
+
+	for _, g := range b.selected() {
+		for _, name := range g.loaded.inputs {
+			b.isBuilt[name] = !mayBeServed[b.w.scope.RealPath(name)]
+		}
+	}
+}
+
+// isKey reports whether any file of the project has no partners but those that its builds give it.
+func (b *builds) isKey(name string) bool {
+	return len(b.isKeyOnly) > 0 && b.isKeyOnly[b.w.scope.RealPath(name)]
+}
+
+// selected returns the keys of the selected proxies, each once.
+func (b *builds) selected() (groups []*keyGroup) {
+	for _, p := range b.proxies {
+		if p.IsSelected {
+			groups = append(groups, p.keyGroup)
+		}
+	}
+	return grouping.Distinct(groups)
+}
+
+// IsRedundant reports whether the files are all in one directory and linked with the other inputs, so that the build shows nothing more.
+func (g *keyGroup) IsRedundant() bool {
+	if g.hasBootstrap || g.loaded == nil {
+		return false
+	}
+	isApart := func(key *builtKey) bool {
+		return key.isConfiguration && (g.builds.isBuilt[key.file] || path.Dir(key.file) != path.Dir(g.keys[0].file))
+	}
+	return !slices.ContainsFunc(g.keys, isApart)
+}
+
+// builtKey is a key with what its text shows at a glance. It has no nodes, so that goroutines can share it.
+type builtKey struct {
+	Name, File string // the real path
+	Span       diag.Span
+	file       string // as reports name it
+	form       kustomize.Form
+	within     diag.Position // see eds.Key
+	text       []byte        // unless it is a whole file
+	digest     uint64
+
+	isConfiguration, isBootstrap bool
+	references                   []string // the base names of the paths in it
+}
+
+type keyPlace struct {
+	name, file string
+	start      diag.Position
+}
+
+var (
+	bootstrapKey  = regexp.MustCompile(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*:`)
+	referencedKey = regexp.MustCompile(`\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
+)
+
+func (b *builds) keyOf(key *kustomize.Key) *builtKey {
+	place := keyPlace{key.Name, key.File, key.Span.Start}
+	if known := b.keys[place]; known != nil {
+		return known
+	}
+
+	k := &builtKey{Name: key.Name, File: key.File, Span: key.Span, file: b.nameOf(key.File), form: key.Form}
+	b.keys[place] = k
+	text := b.textOf(k, key)
+	k.digest = xxhash.Sum64(text)
+	if k.form == kustomize.Inline || k.form == kustomize.Literal {
+		k.text = text
+		b.inline[k.File] = append(b.inline[k.File], k)
+	}
+	if key.Replaces != nil {
+		b.keyOf(key.Replaces)
+	}
+
+	k.isConfiguration = MentionsEnvoy(text) || skim.ContainsAny(text, "cluster_name", "clusterName")
+	k.isBootstrap = skim.ContainsAny(text, "ic_resources", "icResources") && bootstrapKey.Match(text)
+	if skim.MayReference(k.Name, text) {
+		for _, match := range referencedKey.FindAllSubmatch(text, -1) {
+			k.references = append(k.references, path.Base(string(match[1])))
+		}
+	}
+	return k
+}

@@ -1,0 +1,71 @@
+package workspace
+
+import (
+	"context"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/gittree"
+	"github.com/edsctl/edsctl/internal/read/input"
+)
+
+// kustomizationsAround returns the files of the project's kustomizations, and of those among the inputs.
+func (w *Workspace) kustomizationsAround(ctx context.Context, reader *kustomize.Reader, inputs []string) (names []string) {
+	names = slices.DeleteFunc(slices.Clone(inputs), func(name string) bool { return !kustomize.IsFile(name) })
+	if len(names) == 0 && w.config.Change == nil && !w.isBelowKustomization(reader, inputs) {
+		return nil
+	}
+
+	project := w.scope.Project()
+	var all []string
+	if top := w.scope.WorkTree(path.Join(project, "any")); top != "" {
+		all, _ = gittree.List(ctx, w.config.Input.Tree, top) // the inputs are still of use
+	} else {
+		found, _ := input.Find(ctx, []string{project}, input.Options{Tree: w.config.Input.Tree, Include: []string{"Kustomization"}})
+		for _, f := range found {
+			all = append(all, w.scope.Abs(f.Name))
+		}
+	}
+
+	for _, file := range all {
+		if kustomize.IsFile(file) && !w.isInExcluded(w.relativeName(file)) {
+			names = append(names, file)
+		}
+	}
+	return names
+}
+
+// isBelowKustomization spares most projects the list of their files. Kustomize loads only files at or below a kustomization.
+func (w *Workspace) isBelowKustomization(reader *kustomize.Reader, inputs []string) bool {
+	isSeen := map[string]bool{}
+	for _, name := range inputs {
+		for dir := filepath.Dir(w.scope.Abs(name)); !isSeen[dir] && (len(isSeen) == 0 || w.isBelow(w.scope.Project(), dir)); dir = filepath.Dir(dir) {
+			isSeen[dir] = true
+			if reader.At(dir) != nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// relativeName names a file from the working directory.
+func (w *Workspace) relativeName(file string) string {
+	name, err := filepath.Rel(w.scope.Abs("."), file)
+	if err != nil {
+		return file
+	}
+	return filepath.ToSlash(name)
+}
+
+// isInExcluded reports whether a file or a directory around it is excluded.
+func (w *Workspace) isInExcluded(name string) bool {
+	for ; path.Base(name) != ".." && name != path.Dir(name); name = path.Dir(name) {
+		if w.isExcluded(name) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,233 @@
+package workspace
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// This file puts the proxies of builds beside the other inputs.
+
+// readOthers reads the inputs that are not only keys of builds.
+func (b *builds) readOthers(ctx context.Context, inputs []*input.File) []*File {
+	isInline := map[string]bool{}
+	for _, g := range b.selected() {
+		for _, name := range g.loaded.inputs {
+			isInline[name] = isInline[name] || g.loaded.isInline[name]
+		}
+	}
+	isSelected := map[string]bool{}
+	for _, p := range b.proxies {
+		isSelected[b.nameOf(p.build.File)] = p.IsSelected
+	}
+
+	var others []*input.File
+	var manifests []*File
+	for _, in := range inputs {
+		switch {
+		case isInline[in.Name] && b.isBuilt[in.Name]:
+			manifests = append(manifests, b.withoutKeys(ctx, in))
+		case isSelected[in.Name] && in.Named: // it names its build
+		case !b.isBuilt[in.Name]:
+			others = append(others, in)
+		}
+	}
+	return append(b.w.readAll(ctx, others), manifests...)
+}
+
+// withoutKeys reads a file for its other objects. One that has further Envoy configuration is kept whole.
+func (b *builds) withoutKeys(ctx context.Context, in *input.File) *File {
+	f := b.w.Read(ctx, in)
+	b.w.scanManifest(f)
+
+	keys := b.inline[b.w.scope.RealPath(in.Name)]
+	isOther := func(doc *document.Document) bool {
+		span := doc.Host().Span()
+		return !slices.ContainsFunc(keys, func(key *builtKey) bool {
+			return span.Start.Line <= key.Span.End.Line && key.Span.Start.Line <= span.End.Line
+		})
+	}
+	isWritten := func(r *eds.Resource) bool { return !r.Embedded && !r.Followed && !r.Absent }
+	if f.Err != nil || slices.ContainsFunc(f.Embedded, isOther) || slices.ContainsFunc(f.Resources, isWritten) {
+		b.isBuilt[in.Name] = false
+		return f
+	}
+
+	hasObjects := b.w.config.Istio != nil && f.manifest != nil
+	f.File = &eds.File{Name: f.Name, Format: f.Format, Docs: f.Docs, Embedded: f.Embedded, Skipped: !hasObjects, SkipReason: SkippedBuilt}
+	f.Manifests, f.standIns, f.template, f.Named = nil, nil, nil, false
+	return f
+}
+
+// SkippedBuilt is the SkipReason of a manifest or patch whose keys are read with their builds.
+const SkippedBuilt = "its keys are read with their kustomization"
+
+// parts returns a part for each set of keys that the inputs select.
+func (b *builds) parts() (parts []*part) {
+	for _, g := range b.selected() {
+		if !g.IsRedundant() {
+			parts = append(parts, &part{files: g.loaded.files, group: g})
+		}
+	}
+	return parts
+}
+
+// Deployed returns the linked files of the deployed proxies whose builds use some inputs. isKey is builds.isKey.
+func (w *Workspace) Deployed(ctx context.Context, args []string, inputs []*input.File) (files []*File, isKey func(name string) bool) {
+	b := w.findBuilds(ctx, args, inputs)
+	for _, p := range b.parts() {
+		if p.group.IsDeployed {
+			files = append(files, p.files...)
+		}
+	}
+	return files, b.isKey
+}
+
+// withBuilds adds the selected proxies of builds to the inventory of the other parts. One that is not deployed counts only for
+// the inputs that no deployed one has.
+func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
+	rest.builds = b
+	if len(b.proxies) == 0 {
+		return rest, nil
+	}
+
+	isDeployed := map[string]bool{}
+	for _, p := range b.parts() {
+		for _, name := range p.group.loaded.inputs {
+			isDeployed[name] = isDeployed[name] || p.group.IsDeployed
+		}
+	}
+
+	var errs []error
+	added := []*Inventory{rest}
+	for _, p := range b.parts() {
+		g := p.group
+		if !g.IsDeployed && !slices.ContainsFunc(g.loaded.inputs, func(name string) bool { return !isDeployed[name] }) {
+			continue
+		}
+
+		inv, err := g.inventory()
+		errs = append(errs, err)
+		own := *inv
+		own.Assignments = slices.DeleteFunc(slices.Clone(inv.Assignments), func(a Assignment) bool {
+			isCluster := a.Cluster != nil && g.selects(a.Cluster.File) || a.Bootstrap != nil && g.selects(a.Bootstrap.File)
+			isBuilt, isInput := b.isBuilt[a.File]
+			isAmongOthers := isInput && !isBuilt
+			return !g.selects(a.File) && !isCluster || isAmongOthers
+		})
+		added = append(added, &own)
+	}
+
+	all := join(added...)
+	all.Built, all.otherInputs = b.proxies, rest
+	return all, errors.Join(errs...)
+}
+
+// OtherInputs returns the inventory without the proxies of Built.
+func (inv *Inventory) OtherInputs() *Inventory { return cmp.Or(inv.otherInputs, inv) }
+
+// With returns a result of OtherInputs with the files of one proxy, which replace what it has of them.
+func (inv *Inventory) With(proxy *Inventory) *Inventory {
+	isOfProxy := grouping.Set(withFollowed(proxy.Files), func(name string) string { return name })
+	rest := new(*inv)
+	rest.Files = slices.DeleteFunc(slices.Clone(inv.Files), func(f *File) bool { return f.Skipped && isOfProxy[f.Name] })
+
+	all := join(rest, proxy)
+	if inv.Parts != nil {
+		all.Parts = maps.Clone(inv.Parts)
+		all.Parts[""] = inv.Parts[""].With(proxy)
+	}
+	return all
+}
+
+// join returns an inventory with the content of several. The first decides all else.
+func join(inventories ...*Inventory) *Inventory {
+	all := new(*inventories[0])
+	all.Assignments, all.Deployments, all.Notes, all.Files, all.Skipped, all.Templates = nil, nil, nil, nil, nil, nil
+	all.configs = map[string]*File{}
+	for _, inv := range inventories {
+		all.Assignments = append(all.Assignments, inv.Assignments...)
+		all.Deployments = append(all.Deployments, inv.Deployments...)
+		all.Files = append(all.Files, inv.Files...)
+		all.Skipped = append(all.Skipped, inv.Skipped...)
+		all.Templates = append(all.Templates, inv.Templates...)
+		all.Notes = append(all.Notes, inv.Notes...)
+		maps.Copy(all.configs, inv.configs)
+	}
+	all.Notes = grouping.Distinct(all.Notes)
+	return all
+}
+
+// selects reports whether the findings and assignments of a file are reported.
+func (g *keyGroup) selects(name string) bool {
+	isInput := g.builds.inputs[g.builds.w.scope.RealPath(name)] != nil
+	return isInput || g.isWhole && !g.builds.w.isInExcluded(name)
+}
+
+func (g *keyGroup) inventory() (*Inventory, error) {
+	if g.loaded.inventory == nil {
+		g.loaded.inventory, g.loaded.err = g.loaded.workspace.newInventory(&part{files: g.loaded.files, group: g})
+	}
+	return g.loaded.inventory, g.loaded.err
+}
+
+// Load reads a proxy anew, because a comparison changes what it is given. It returns the workspace in which its paths lead to keys.
+func (p *BuiltProxy) Load(ctx context.Context) (*Inventory, *Workspace, error) {
+	g := p.keyGroup
+	if g.loaded != nil && g.loaded.isTaken {
+		g = new(*g)
+		g.loaded = nil
+	}
+
+	l := g.load(ctx)
+	l.isTaken = true
+	inv, err := g.inventory()
+	return inv, l.workspace, err
+}
+
+// Dirs returns the directories of the builds that have its keys.
+func (p *BuiltProxy) Dirs() []string { return grouping.Distinct(p.dirs) }
+
+// HasOwnError reports whether one of its files has an error, whatever it is deployed with. The proxy must have been loaded.
+func (p *BuiltProxy) HasOwnError(file string) bool {
+	for place := range p.ownErrors(context.Background()) {
+		if place.file == file {
+			return true
+		}
+	}
+	return false
+}
+
+// Identity is equal for the proxies of one version that have the same keys.
+func (p *BuiltProxy) Identity() string { return p.signature }
+
+// Digest is equal for two proxies whose configuration has the same text, wherever it is.
+func (p *BuiltProxy) Digest() uint64 {
+	hash := fnv.New64a()
+	for _, key := range p.keys {
+		if key.isConfiguration {
+			_, _ = fmt.Fprintln(hash, key.Name, key.digest)
+		}
+	}
+	return hash.Sum64()
+}
+
+// IsUnknown reports whether the build in a directory lacks objects because a kustomization does not parse.
+func (inv *Inventory) IsUnknown(dir string) bool {
+	if inv.builds == nil {
+		return false
+	}
+	return slices.ContainsFunc(inv.builds.all, func(build *kustomize.Build) bool {
+		return inv.builds.dirName(build) == dir && slices.ContainsFunc(build.Problems, isFatal)
+	})
+}

@@ -1,0 +1,3 @@
+configMapGenerator:
+- name: eds
+  files: [carts.yaml]
