@@ -3,6 +3,8 @@
 package e2e
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 )
@@ -21,6 +23,53 @@ func TestOutagesOfEnvoy(t *testing.T) {
 		r.configure("  listeners:\n  -"+strings.ReplaceAll(listener, "\n", "\n    "), "  lds_config: {ads: {}, initial_fetch_timeout: 2s}\n", "").start()
 		wantOutage(r, "config-file-invalid")
 	})
+
+	t.Run("EDS file without hosts", func(t *testing.T) {
+		const cluster = "  - {name: web, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: $DIR/eds.yaml}}}}\n"
+		r := newRig(t).write("eds.yaml", "resources: [{'@type': "+eds+", cluster_name: web}]\n")
+		r.configure(cluster+"  listeners:"+staticListener("$LISTENER"), withoutDiscovery...).start()
+		wantOutage(r, "eds-no-endpoints")
+	})
+
+	t.Run("running proxy with a route to a missing cluster", func(t *testing.T) {
+		r := newRig(t).serve(rds, replace(rigRoutes, "cluster: web", "cluster: wbe")).start()
+		if n := r.served(3); n > 0 {
+			t.Errorf("Envoy served %d requests", n)
+		}
+		edsctl(t, "validate", "admin://"+r.admin()).want(t, 1, "[cluster-not-held]", ": 1 error")
+	})
+}
+
+// withoutDiscovery removes CDS and LDS from rigBootstrap.
+var withoutDiscovery = []string{"  cds_config: {ads: {}, initial_fetch_timeout: 2s}\n", "", "  lds_config: {ads: {}, initial_fetch_timeout: 2s}\n", ""}
+
+func TestOutageThatTheServerNamePrevents(t *testing.T) {
+	backend := httptest.NewTLSServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer backend.Close()
+
+	r := newRig(t)
+	r.vars["BACKEND"] = portOf(backend.Listener.Addr())
+	r.configure(`  - name: example.com
+    load_assignment:
+      cluster_name: example.com
+      endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: $BACKEND}}}}]}]
+  listeners:
+  - address: {socket_address: {address: 127.0.0.1, port_value: $LISTENER}}
+    listener_filters: [{name: tls, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.listener.tls_inspector.v3.TlsInspector}}]
+    filter_chains:
+    - filters:
+      - {name: sni, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.network.sni_cluster.v3.SniCluster}}
+      - {name: tcp, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy, stat_prefix: in, cluster: unused}}
+`, withoutDiscovery...).start()
+
+	client := backend.Client()
+	client.Timeout = patience
+	client.Transport.(*http.Transport).TLSClientConfig.ServerName = "example.com"
+	resp, err := client.Get(r.expand("https://127.0.0.1:$LISTENER/"))
+	r.must(err)
+	r.must(resp.Body.Close())
+
+	edsctl(t, "validate", writeFile(t, "envoy.yaml", r.expand(r.bootstrap))).want(t, 0, "[route-cluster-unknown]")
 }
 
 // wantOutage checks that a running Envoy fails every request, and that validate has an error for its bootstrap.

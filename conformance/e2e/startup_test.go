@@ -3,8 +3,11 @@
 package e2e
 
 import (
+	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,9 +23,11 @@ func TestStartUp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	pipe := servePipe(t)
 	for _, c := range suite.Cases {
 		t.Run(c.Name, func(t *testing.T) {
 			r := newRig(t)
+			r.vars["PIPE"] = pipe
 			envoy, err := envoyrun.Start(t.Context(), os.Getenv("EDSCTL_ENVOY"), t.TempDir(), writeFile(t, "envoy.yaml", suite.Bootstrap(c, r.vars)), "info")
 			r.must(err)
 			defer envoy.Stop()
@@ -47,4 +52,19 @@ func TestStartUp(t *testing.T) {
 			}
 		})
 	}
+}
+
+// servePipe starts a backend on a Unix socket, and returns its path.
+func servePipe(t *testing.T) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "web")
+	lis, err := net.Listen("unix", path)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	backend := &httptest.Server{Listener: lis, Config: &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}}
+	backend.Start()
+	t.Cleanup(backend.Close)
+	return path
 }

@@ -13,7 +13,7 @@ const usualHeaders = 10
 // noteFailingSettings names the values in a cluster that Envoy accepts, but that make requests fail after a host is chosen.
 func (s *run) noteFailingSettings() {
 	c := s.cluster()
-	for _, keepalive := range failover.RefusedKeepalives(c) {
+	for _, keepalive := range failover.RefusedKeepalives(c, s.resource.Assignment) {
 		s.result.note("socket-option", "%s", keepalive)
 	}
 	options := cmp.Or(envoyapi.HTTPOptions(c).GetCommonHttpProtocolOptions(), c.GetCommonHttpProtocolOptions()) //nolint:staticcheck // deprecated, and in use

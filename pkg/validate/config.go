@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -133,6 +134,9 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 			lost = append(lost, p.Path)
 		}
 		p.FailsRequests = p.FailsRequests && !c.Deployment.IsStub(r.File) // such as an RDS file without routes
+		if p.Rule == admindump.ClusterNotHeld && needsMissingCluster(c, config.Fact) {
+			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
+		}
 		add(p, i < len(r.Around))
 	}
 	slices.SortFunc(lost, comparePaths)

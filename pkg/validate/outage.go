@@ -3,10 +3,15 @@ package validate
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // isOutage reports whether one of the selected clients accepts a problem, and certainly fails requests for it.
@@ -17,12 +22,91 @@ func (r *ruled) isOutage(o *Options, grpcApplies bool) bool {
 	})
 }
 
-// mayBeSpare reports whether a cluster may be unusable on purpose, or without harm: it is empty or drained, no route gives it
-// requests, or other members of an aggregate cluster can stand in for it.
-func mayBeSpare(c *lint.Context) bool {
-	if c.EndpointsUsed() && hostload.IsEmptyOrDrained(c.Resource) {
+// needsMissingCluster reports whether a running proxy certainly sends requests to the cluster that a fact says it lacks.
+func needsMissingCluster(c *lint.Context, missing *admindump.Fact) bool {
+	return missing != nil && missing.Name != controlplane.NoRouteCluster && route.IsCertainTarget(c.Deployment, missing.Name)
+}
+
+// fault is why a cluster fails requests. It decides which of the cluster's uses can do without it.
+type fault int
+
+const (
+	closedBreaker fault = iota // its hosts stay healthy
+	badSetting                 // they stay healthy too, unless they are checked
+	noRealHost                 // likewise, but the hosts may be placeholders
+	badHealth
+)
+
+func faultOf(rule string) fault {
+	switch rule {
+	case "circuit-breaker-zero":
+		return closedBreaker
+	case "port-zero", "internal-address-needs-extension", "aggregate-member-missing":
+		return noRealHost
+	case "eds-no-endpoints", "no-usable-endpoint", "panic-ignores-health", "destination-without-hosts":
+		return badHealth
+	}
+	return badSetting
+}
+
+// spareness remembers what mayBeSpare says about one cluster.
+type spareness map[fault]bool
+
+func (known spareness) excuses(c *lint.Context, rule string) bool {
+	f := faultOf(rule)
+	if _, ok := known[f]; !ok {
+		known[f] = mayBeSpare(c, f)
+	}
+	return known[f]
+}
+
+// mayBeSpare reports whether a cluster may have a fault on purpose, or without harm. A control plane empties and drains clusters as
+// a matter of course, so that counts only in a file that the proxy loads, and only if requests are known to arrive.
+func mayBeSpare(c *lint.Context, f fault) bool {
+	isIdled := c.EndpointsUsed() && hostload.IsEmptyOrDrained(c.Resource)
+	if isIdled && !c.Resource.Followed {
 		return true
 	}
 
-	return c.Deployment.IsAggregateMember(c.Resource.ClusterName()) || route.MayBeIdle(c.Deployment, c.Resource)
+	demand := route.DemandFor(c.Deployment, c.Resource, func(proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
+		return hasStandIn(c, f, proxy, aggregate)
+	})
+	switch {
+	case isIdled:
+		return demand < route.CertainDemand
+	case f == noRealHost:
+		return demand < route.AssumedDemand
+	}
+	return demand == route.NoDemand
+}
+
+// hasStandIn reports whether another member of an aggregate cluster may serve in place of one with a fault. A later member does so
+// only if the fault makes the hosts unhealthy.
+func hasStandIn(c *lint.Context, f fault, proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
+	isChecked := c.Cluster != nil && (len(c.Cluster.Message.GetHealthChecks()) > 0 || c.Cluster.Message.GetOutlierDetection() != nil)
+	failsOver := f == badHealth || f != closedBreaker && isChecked
+
+	for _, name := range policy.AggregateMembers(aggregate.Message) {
+		switch {
+		case name == c.ClusterName() && !failsOver:
+			return false
+		case name != c.ClusterName() && mayServe(proxy, name):
+			return true
+		}
+	}
+	return false
+}
+
+// mayServe is false for a member of an aggregate cluster that is missing, is skipped, or has no host in service.
+func mayServe(proxy *deployment.Deployment, member string) bool {
+	r := proxy.Assignment(member)
+	switch {
+	case r == nil:
+		return !proxy.Lacks(member) || proxy.Bootstrap == nil
+	case r.IsAggregate():
+		return false
+	case r.Kind() != eds.KindAssignment:
+		return true
+	}
+	return hostload.MayHaveHostInService(r.Assignment)
 }

@@ -3,7 +3,6 @@ package validate
 import (
 	"cmp"
 	"slices"
-	"sync"
 
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
@@ -66,7 +65,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	var decisive decisiveProblems
 	var scoped scopedProblems
 	var ignored ignoredWeights
-	isSpare := sync.OnceValue(func() bool { return mayBeSpare(c) })
+	spare := spareness{}
 	produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
 		problem, ok := rules.apply(p)
 		if !ok {
@@ -78,7 +77,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		if o.verdictsOnly {
 			return
 		}
-		problem.FailsRequests = problem.isOutage(&o, grpcApplies) && !isSpare()
+		problem.FailsRequests = problem.isOutage(&o, grpcApplies) && !spare.excuses(c, problem.Rule)
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}

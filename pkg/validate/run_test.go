@@ -44,8 +44,8 @@ func TestSeverity(t *testing.T) {
 		{"gRPC alone, where gRPC does not read", noLocality, "locality-missing", validate.Options{Source: eds.FromBootstrap}, ""},
 		{"an error although Envoy warns", unknown, "unknown-field", validate.Options{}, "error"},
 		{"switched off by Envoy's flag", unknown, "unknown-field", validate.Options{UnknownFields: "ignore"}, "info"},
-		{"an advice, whichever client", portZero, "port-zero", validate.Options{Clients: grpc}, "warning"},
-		{"set by hand", portZero, "port-zero", validate.Options{RuleLevels: map[string]diag.Severity{"port-zero": diag.Error}}, "error"},
+		{"an outage, whichever client", portZero, "port-zero", validate.Options{Clients: grpc}, "error"},
+		{"set by hand", portZero, "port-zero", validate.Options{RuleLevels: map[string]diag.Severity{"port-zero": diag.Info}}, "info"},
 		{"off", portZero, "port-zero", validate.Options{RuleLevels: map[string]diag.Severity{"port-zero": diag.Off}}, ""},
 	}
 	for _, tt := range tests {

@@ -17,9 +17,9 @@ var text []byte
 type Case struct {
 	Name   string
 	Set    map[string]string // variables of the template
-	Rule   string            // of the only warning or error; empty if there is none
+	Rule   string            // of the warnings and errors, in order; empty if there are none
 	Error  string            // with which Envoy stops; empty if it starts
-	Outage bool              // Envoy starts, but the finding is an error
+	Outage bool              // Envoy starts, but the first finding is an error
 	Status int               // of the response to a request; 0 if there is none
 }
 
@@ -36,7 +36,7 @@ func Load() (*Suite, error) {
 	return suite, yaml.UnmarshalStrict(text, suite)
 }
 
-// Bootstrap fills in the template. vars has the ports ADMIN, LISTENER and BACKEND.
+// Bootstrap fills in the template. vars has the ports ADMIN, LISTENER and BACKEND, and the backend's PIPE.
 func (s *Suite) Bootstrap(c Case, vars map[string]string) string {
 	var lookup func(string) string
 	lookup = func(name string) string { return os.Expand(cmp.Or(c.Set[name], s.Defaults[name], vars[name]), lookup) }

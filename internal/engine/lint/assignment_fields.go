@@ -26,9 +26,11 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 	a := c.Resource.Assignment
 	root := diag.Path{}
 	if c.ClusterType() == policy.TypeEDS && c.EndpointsUsed() && isEmpty(c) && !slices.ContainsFunc(c.Resource.Problems, explainsEmptiness) {
-		report(diag.Problem{
-			Rule: "eds-no-endpoints", Path: root.Field("endpoints"), Message: "the assignment has no endpoints: Envoy removes all existing ones",
-		})
+		p := problemf("eds-no-endpoints", root.Field("endpoints"), "the assignment has no endpoints: Envoy removes all existing ones")
+		if c.Resource.Followed && !c.onlyGRPC() && !isBlackHole(c.ClusterName()) {
+			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), c.showsHosts(c.Resource)
+		}
+		report(p)
 	}
 	if n := len(a.GetNamedEndpoints()); n > 0 {
 		report(diag.Problem{

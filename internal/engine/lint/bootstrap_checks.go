@@ -87,11 +87,11 @@ func internalListener(c *Context, report func(diag.Problem)) {
 			const rule = "internal-address-needs-extension"
 			at := endpointPath(i, j).Field("endpoint.address.envoy_internal_address")
 			if !c.Bootstrap.HasInternalListener {
-				report(problemf(rule, at, "listener %q is reached only with the bootstrap extension envoy.bootstrap.internal_listener", name))
+				report(c.unreachable(problemf(rule, at, "listener %q is reached only with the bootstrap extension envoy.bootstrap.internal_listener", name)))
 				return
 			}
 			if lacksInternalListener(c.Bootstrap, name) {
-				report(problemf(rule, at, "the bootstrap has no internal listener named %q, so connections to this endpoint fail", name))
+				report(c.unreachable(problemf(rule, at, "the bootstrap has no internal listener named %q, so connections to this endpoint fail", name)))
 			}
 		}
 	}

@@ -30,7 +30,7 @@ import (
 
 const ruleNoHosts = "destination-without-hosts"
 
-// hasHosts reports a reference to a cluster that can never have a host. Service meshes define a black hole on purpose.
+// hasHosts reports a reference to a cluster that can never have a host.
 func (k configCheck) hasHosts(name string, at diag.Path) {
 	cluster := k.c.clusterNamed(name)
 	if cluster == nil {
@@ -40,10 +40,13 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 	if members := policy.AggregateMembers(cluster.Message); len(members) > 0 {
 		empty = !slices.ContainsFunc(members, func(member string) bool { return !k.c.listsNoHosts(member) })
 	}
-	if empty && !strings.Contains(strings.ToLower(name), "blackhole") {
+	if empty && !isBlackHole(name) {
 		k.reportFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
 	}
 }
+
+// isBlackHole reports whether a cluster is named as one that is empty on purpose, as service meshes have.
+func isBlackHole(cluster string) bool { return strings.Contains(strings.ToLower(cluster), "blackhole") }
 
 // listsNoHosts reports whether a cluster has to list its own hosts, and lists none. EDS has a rule of its own.
 func (c *Context) listsNoHosts(name string) bool {
@@ -132,7 +135,7 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 		p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
 			"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
 		p.Hint += r.c.overlayHint(target, r.c.Resource.File)
-		mayBeMeant := hostload.IsEmptyOrDrained(target) || r.c.Deployment.IsSecondaryTestProxy(target)
+		mayBeMeant := hostload.IsEmptyOrDrained(target) && !target.Followed || r.c.Deployment.IsSecondaryTestProxy(target)
 		hasStub := r.c.Deployment.StubAmong(target, r.c.Resource.File) != ""
 		if mayBeMeant || hasStub || fit < deployment.Certainly || !r.c.showsHosts(target) {
 			r.isNeeded = nil

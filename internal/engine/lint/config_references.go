@@ -122,7 +122,7 @@ func (k configCheck) needsCluster(m proto.Message, ref clusterref.Reference) boo
 	if readiness, ok := m.(*healthv3.HealthCheck); ok {
 		return !readiness.GetPassThroughMode().GetValue()
 	}
-	return clusterref.FailsClosed(k.enclosing) || deployment.LeadsUpstream(k.enclosing, ref.Path)
+	return clusterref.FailsClosed(k.enclosing, k.runtime()) || deployment.LeadsUpstream(k.enclosing, ref.Path)
 }
 
 // managersRoutes returns the routes of the connection manager that the walk is in, or nil if they are not in the input.
@@ -164,7 +164,7 @@ func (k configCheck) clusterExists(ref clusterref.Reference, lookup clusterLooku
 		return
 	}
 
-	if !k.showsAllClusters() {
+	if !k.c.showsAllClusters() {
 		k.isNeeded = nil
 	}
 	switch {
@@ -204,7 +204,7 @@ func (c *Context) showsStaticClusters() bool {
 
 // showsAllClusters reports whether the bootstrap that holds or loads the part has every cluster, or loads it. Otherwise it is only
 // inferred which files belong together, and a cluster that seems to be missing may be elsewhere.
-func (k configCheck) showsAllClusters() bool { return deployment.ShowsAllClusters(k.c.Bootstrap) }
+func (c *Context) showsAllClusters() bool { return deployment.ShowsAllClusters(c.Bootstrap) }
 
 // clusterNamed returns a cluster of the same proxy, or nil.
 func (c *Context) clusterNamed(name string) *eds.Cluster {

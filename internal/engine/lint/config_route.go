@@ -11,7 +11,6 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
-	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
@@ -59,7 +58,7 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		readers = append(readers, diag.GRPC)
 	}
 
-	isServed := sync.OnceValue(func() bool { return k.servesRoutes(rc) })
+	forwards := sync.OnceValue(func() func(*routev3.Route) bool { return k.forwarding(rc) })
 	domains := map[string]string{}
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
@@ -68,7 +67,7 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		reached := sync.OnceValue(func() []bool { return route.Reached(host, k.runtime()) })
 		for j, entry := range host.GetRoutes() {
 			r.route = entry
-			r.isNeeded = func() bool { return !r.isSpare && isServed() && reached()[j] }
+			r.isNeeded = func() bool { return !r.isSpare && forwards()(entry) && reached()[j] }
 			r.placeholderResponse(at.Field("routes").Index(j))
 			r.action(entry.GetRoute(), at.Field("routes").Index(j).Field("route"))
 			k.routeSettings(rc, entry, at.Field("routes").Index(j))
@@ -95,11 +94,8 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	}
 }
 
-// preemptingFilters can fetch a route's cluster on demand, or run code that answers in its place.
-var preemptingFilters = []protoreflect.Name{"OnDemand", "Lua", "Wasm", "ExternalProcessor", "DynamicModuleFilter"}
-
-// servesRoutes is false for routes that no listener of their proxy asks for, and for those behind preemptingFilters.
-func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
+// managersOf returns the connection managers that use some routes.
+func (k configCheck) managersOf(rc *routev3.RouteConfiguration) []*hcmv3.HttpConnectionManager {
 	managers := k.c.Deployment.ManagersOf(rc)
 	if inline, ok := k.enclosing.(*hcmv3.HttpConnectionManager); ok {
 		managers = append(managers, inline)
@@ -108,17 +104,22 @@ func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
 			managers = append(managers, base.ManagersOf(replaced.Message)...)
 		}
 	}
+	return managers
+}
+
+// forwarding returns a test for whether a connection manager passes the requests of a route on. None does for routes that no listener
+// of their proxy asks for, or if a filter may answer first.
+func (k configCheck) forwarding(rc *routev3.RouteConfiguration) func(*routev3.Route) bool {
+	managers := k.managersOf(rc)
 	if len(managers) == 0 {
-		return k.c.Deployment == nil || len(k.c.Deployment.Listeners()) == 0
+		lacksListeners := k.c.Deployment == nil || len(k.c.Deployment.Listeners()) == 0
+		return func(*routev3.Route) bool { return lacksListeners }
 	}
 
-	mayPreempt := func(f *hcmv3.HttpFilter) bool {
-		isPreempting := slices.Contains(preemptingFilters, f.GetTypedConfig().MessageName().Name())
-		return isPreempting && !f.GetDisabled() && !fieldclass.HandlesOnlyResponses(f, rc)
+	managers = slices.DeleteFunc(slices.Clone(managers), func(m *hcmv3.HttpConnectionManager) bool { return fieldclass.MayPreempt(m, rc) })
+	return func(r *routev3.Route) bool {
+		return slices.ContainsFunc(managers, func(m *hcmv3.HttpConnectionManager) bool { return !route.IsHealthCheck(m, r) })
 	}
-	return slices.ContainsFunc(managers, func(m *hcmv3.HttpConnectionManager) bool {
-		return !slices.ContainsFunc(m.GetHttpFilters(), mayPreempt)
-	})
 }
 
 // runtime returns the keys with which the proxy starts.
@@ -223,7 +224,9 @@ func (k configCheck) tcpProxy(proxy *tcpv3.TcpProxy, at diag.Path) {
 	}
 
 	r := routeCheck{configCheck: k, isTCP: true}
-	r.isNeeded = func() bool { return proxy.GetCluster() != controlplane.NoRouteCluster }
+	r.isNeeded = func() bool {
+		return proxy.GetCluster() != controlplane.NoRouteCluster && !fieldclass.MayChooseTCPCluster(k.inListener, k.inChain)
+	}
 	if !fieldclass.MayChooseTCPSubset(k.inListener, k.inChain) {
 		r.emptySubsets = map[string]bool{}
 	}
@@ -260,7 +263,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	case missing && r.isMonitoring() && !r.c.showsStaticClusters(): // the control plane's bootstrap defines it
 		return
 	case missing:
-		if !r.showsAllClusters() {
+		if !r.c.showsAllClusters() {
 			r.isNeeded = nil
 		}
 		p = r.undefinedCluster(rule, name, at)

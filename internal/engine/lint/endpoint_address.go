@@ -124,8 +124,10 @@ var broadcast = netip.AddrFrom4([4]byte{255, 255, 255, 255})
 
 // socketFields reports fields of a socket address without effect, and port 0.
 func (w *walk) socketFields(s *corev3.SocketAddress, path func() diag.Path) {
-	if port, ok := s.GetPortSpecifier().(*corev3.SocketAddress_PortValue); ok && port.PortValue == 0 {
-		w.report(diag.Problem{Rule: "port-zero", Path: path().Field("socket_address.port_value"), Message: "port_value is 0: no connection can be made to it"})
+	if hasPortZero(s) {
+		p := w.c.unreachable(problemf("port-zero", path().Field("socket_address.port_value"), "port_value is 0: no connection can be made to it"))
+		p.GRPC.Effect = p.Envoy.Effect
+		w.report(p)
 	}
 	if s.GetProtocol() == corev3.SocketAddress_UDP {
 		w.report(diag.Problem{

@@ -8,6 +8,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/remedy"
@@ -27,7 +28,7 @@ func failoverChecks(c *Context, report func(diag.Problem)) {
 	checkAggregateMembers(c, report)
 	checkCircuitBreakers(c, report)
 	checkOutlierThresholds(c, report)
-	for _, k := range failover.RefusedKeepalives(c.Cluster.Message) {
+	for _, k := range failover.RefusedKeepalives(c.Cluster.Message, c.Resource.Assignment) {
 		p := problemf("keepalive-too-large", inCluster("upstream_connection_options.tcp_keepalive").Field(k.Field), "%s", k)
 		p.FailsRequests = true
 		report(p)
@@ -47,6 +48,7 @@ func (c *Context) findCluster(name string) (cluster *clusterv3.Cluster, missing 
 
 func checkAggregateMembers(c *Context, report func(diag.Problem)) {
 	members := policy.AggregateMembers(c.Cluster.Message)
+	isUnserved := len(members) > 0 && !slices.ContainsFunc(members, c.mayServeAsMember)
 	for i, name := range members {
 		p := diag.Problem{Rule: "aggregate-member-missing", Path: inCluster("cluster_type.typed_config.clusters").Index(i)}
 		switch member, missing := c.findCluster(name); {
@@ -68,8 +70,21 @@ func checkAggregateMembers(c *Context, report func(diag.Problem)) {
 		default:
 			continue
 		}
+
+		if isUnserved && p.Rule == "aggregate-member-missing" {
+			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
+		}
 		report(p)
 	}
+}
+
+// mayServeAsMember is false if it is certain that Envoy finds no host in a member of an aggregate cluster.
+func (c *Context) mayServeAsMember(name string) bool {
+	member, missing := c.findCluster(name)
+	if missing {
+		return !c.showsAllClusters() || eds.HasPlaceholder(name) || c.Deployment.HasTemplatedCluster()
+	}
+	return policy.ClusterType(member) != TypeAggregate && !c.listsNoHosts(name)
 }
 
 // retriesOtherPriorities reports whether a route reaches lower priorities of the cluster by retrying.
@@ -81,7 +96,7 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 	boot := c.Resource.Surroundings()
 	for _, priority := range []corev3.RoutingPriority{corev3.RoutingPriority_DEFAULT, corev3.RoutingPriority_HIGH} {
 		for _, b := range failover.ClosedBreakers(c.Cluster.Message, priority, boot, boot.Runtime()) {
-			usage, high := c.Deployment.Usage(c.ClusterName()), priority == corev3.RoutingPriority_HIGH
+			usage, high := c.Deployment.JointUsage(c.ClusterName()), priority == corev3.RoutingPriority_HIGH
 			stopsHTTP := b.HTTP && usage.HTTP
 			stopsTCP := b.TCP && usage.TCP
 			usageIsKnown := usage.HTTP || usage.TCP
@@ -95,6 +110,9 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 
 			p := diag.Problem{Rule: "circuit-breaker-zero", Path: inCluster("name"), Message: b.String()}
 			p.FailsRequests = stopsTCP || b.HTTP && !usage.OnlyOtherProxy()
+			if !high && c.bypassesDefault(b, usage) {
+				p.Envoy.Effect = new(diag.None)
+			}
 			if b.Index >= 0 {
 				p.Path = inCluster("circuit_breakers.thresholds").Index(b.Index).Field(b.Field)
 			}
@@ -110,6 +128,15 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 			report(p)
 		}
 	}
+}
+
+// bypassesDefault reports whether Envoy's traffic to the cluster never meets a breaker of the priority DEFAULT. A TCP proxy counts
+// its connections in the cluster that it names, not in a member.
+func (c *Context) bypassesDefault(b failover.Breaker, usage deployment.Usage) bool {
+	if !b.HTTP {
+		return c.Deployment.IsOnlyMember(c.ClusterName())
+	}
+	return usage.HighPriority && !usage.DefaultPriority && !c.Deployment.FilterNeeds(c.ClusterName())
 }
 
 func checkEjectionLimit(c *Context, report func(diag.Problem)) {

@@ -32,9 +32,10 @@ type Context struct {
 	Deployment *deployment.Deployment
 	Clients    []diag.Client // those that the user selected; empty means Envoy
 
-	policies     [len(diag.Clients)]*policy.Config // read when first asked for
-	isCDSMissing *bool                             // see lacksCDS
-	labels       labelindex.Cache
+	policies      [len(diag.Clients)]*policy.Config // read when first asked for
+	isCDSMissing  *bool                             // see lacksCDS
+	isUnreachable *bool                             // see reachesNoHost
+	labels        labelindex.Cache
 }
 
 // Check reports what one rule, or one family of rules that share a walk, finds in a resource. It sets Rule, Path,

@@ -61,6 +61,7 @@ func subsetWeights(c *Context, at diag.Path, report func(diag.Problem)) {
 	case slices.ContainsFunc(subsetKeyLists(policy), c.localitiesDifferIn):
 		p := problemf(rule, at, "a subset may leave a locality empty: the others then share its traffic by weight")
 		p.Hint = "if the split must hold for every subset, give each one endpoints in every locality"
+		p.Envoy.Effect = new(diag.Rewrite)
 		report(p)
 	}
 }

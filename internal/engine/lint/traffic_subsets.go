@@ -48,7 +48,8 @@ func (w *walk) hasDownHost() bool {
 func (w *walk) mayHaveUncheckedRoutes() bool {
 	d, r := w.c.Deployment, w.c.Resource
 	hasBorrowedCluster := w.c.Cluster != nil && w.c.Cluster.FromFlag
-	return hasBorrowedCluster || d.IsPairedByName(r) && !r.Reported() || d.HasLaterRoutes(r)
+	mayLackListener := w.c.InLoadAssignment() || d.IsPairedByName(r)
+	return hasBorrowedCluster || mayLackListener && !r.Reported() || d.HasLaterRoutes(r)
 }
 
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/retry"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -35,6 +36,9 @@ func (s *splitter) act(r *routev3.Route, index int, d draw) {
 	case len(r.GetRouteSpecifiers()) > 0 && s.client == diag.Envoy:
 		match.Action = "route_specifiers"
 		s.untraced(d.share, "route %s has route_specifiers, which are not modelled", match.Name)
+	case r.GetRoute() != nil && s.request == nil && s.client == diag.Envoy && IsHealthCheck(s.chain.HTTP, r):
+		match.Action = "answered by the health_check filter"
+		s.LocalReply += d.share
 	case r.GetRoute() != nil:
 		match.Action = s.forward(r, match.Name, d)
 	case s.client == diag.GRPC:
@@ -224,6 +228,9 @@ func (s *splitter) proxyTCP() {
 		total += uint64(c.GetWeight())
 	}
 	switch {
+	case fieldclass.MayChooseTCPCluster(s.chain.Listener, s.chain.Filters):
+		match.Action = "cluster from a filter"
+		s.untraced(1, "a filter may choose the cluster of the TCP proxy, which is not modelled")
 	case proxy.GetCluster() != "":
 		match.Action = "cluster " + proxy.GetCluster()
 		s.addTarget(target)

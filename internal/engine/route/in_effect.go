@@ -2,10 +2,8 @@ package route
 
 import (
 	"cmp"
-	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	faultv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/fault/v3"
 	localratelimitv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/local_ratelimit/v3"
 	ratelimitv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ratelimit/v3"
@@ -14,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -28,7 +27,7 @@ func (s *splitter) isHTTPFilterInEffect(f *hcmv3.HttpFilter, to destination) boo
 	config = envoyapi.FromTypedStruct(config)
 	if limiter, isGlobal := envoyapi.Settings(f.GetTypedConfig()).(*ratelimitv3.RateLimit); isGlobal {
 		perRoute, _ := config.(*ratelimitv3.RateLimitPerRoute) // it adds to the filter's settings
-		return s.isEnforced(limiter) && s.hasRateLimits(limiter, perRoute, to)
+		return s.isEnforced(limiter) && clusterref.HasRateLimits(limiter, perRoute, s.host, to.route)
 	}
 	return s.isInEffect(config, to)
 }
@@ -78,19 +77,6 @@ func (s *splitter) mayAbort(fault *faultv3.HTTPFault, cluster string) bool {
 func (s *splitter) isEnforced(limiter *ratelimitv3.RateLimit) bool {
 	isOff := func(part *corev3.RuntimeFractionalPercent) bool { return part != nil && !s.isAboveZero(part) }
 	return !isOff(limiter.GetFilterEnabled()) && !isOff(limiter.GetFilterEnforced())
-}
-
-// hasRateLimits reports whether the filter has anything to ask its service. perRoute may be nil.
-func (s *splitter) hasRateLimits(limiter *ratelimitv3.RateLimit, perRoute *ratelimitv3.RateLimitPerRoute, to destination) bool {
-	if len(limiter.GetRateLimits())+len(perRoute.GetRateLimits()) > 0 {
-		return true
-	}
-
-	limits := to.route.GetRoute().GetRateLimits()
-	if perRoute.GetVhRateLimits() != ratelimitv3.RateLimitPerRoute_IGNORE {
-		limits = slices.Concat(limits, s.host.GetRateLimits())
-	}
-	return slices.ContainsFunc(limits, func(l *routev3.RateLimit) bool { return l.GetStage().GetValue() == limiter.GetStage() })
 }
 
 func (s *splitter) isAboveZero(part *corev3.RuntimeFractionalPercent) bool {

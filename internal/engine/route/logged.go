@@ -75,6 +75,7 @@ func (a *Authorities) addRewrites(action *routev3.RouteAction) {
 }
 
 // Clusters returns the clusters to which a request may have gone, or nil if they are not known or it may have gone to none.
+// The list is empty, but not nil, if no route for its authority has a cluster.
 func (a *Authorities) Clusters(request Logged) []string {
 	if _, isFound := a.found[request]; !isFound {
 		a.found[request] = a.search(request)
@@ -83,7 +84,7 @@ func (a *Authorities) Clusters(request Logged) []string {
 }
 
 func (a *Authorities) search(request Logged) []string {
-	if a.isUnknown || request.Authority == "" {
+	if a.isUnknown || len(a.chains) == 0 || request.Authority == "" {
 		return nil
 	}
 
@@ -108,5 +109,5 @@ func (a *Authorities) search(request Logged) []string {
 	if slices.Contains(clusters, "") {
 		return nil
 	}
-	return grouping.Distinct(clusters)
+	return append([]string{}, grouping.Distinct(clusters)...)
 }

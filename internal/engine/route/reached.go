@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -27,9 +28,13 @@ func Reached(host *routev3.VirtualHost, runtime map[string]*structpb.Value) []bo
 	return reached
 }
 
-// isReached is Reached for one route of a proxy, with the runtime with which that starts.
-func isReached(d *deployment.Deployment, host *routev3.VirtualHost, index int) bool {
-	return d.ReachedRoutes(host, Reached)[index]
+// getsRequests reports whether a route of a proxy passes requests to its clusters, with the runtime with which the proxy starts.
+// host is nil for a TCP proxy.
+func getsRequests(d *deployment.Deployment, c *deployment.Chain, host *routev3.VirtualHost, index int) bool {
+	if host == nil {
+		return !fieldclass.MayChooseTCPCluster(c.Listener, c.Filters)
+	}
+	return d.ReachedRoutes(host, Reached)[index] && !IsHealthCheck(c.HTTP, host.GetRoutes()[index])
 }
 
 // SendsRequests reports whether one of the selections is certain to give requests to its subsets of an assignment.
@@ -42,28 +47,5 @@ func (all Selections) SendsRequests(s Selection, r *eds.Resource) bool {
 	if mayHaveOtherHosts || proxy.StubAmong(r, s.File()) != "" {
 		return false
 	}
-	return s.host == nil || isReached(proxy, s.host, s.index)
-}
-
-// MayBeIdle reports whether the input has the routes of a cluster's proxies, and no request depends on the cluster. Mirrors and
-// telemetry do not count. That is enough to doubt an outage, but not to waive a limit, because a script may complete the routes.
-// d may be nil.
-func MayBeIdle(d *deployment.Deployment, r *eds.Resource) bool {
-	if d == nil {
-		return false
-	}
-
-	cluster, showsRoutes := r.ClusterName(), false
-	for _, user := range d.UsersOfHosts(r) {
-		senders, runtime := user.Senders(cluster), user.Bootstrap.Runtime()
-		sends := func(s deployment.Sender) bool {
-			return weightOf(s, runtime) > 0 && (s.Route == nil || isReached(user, s.Host, s.Index))
-		}
-		mayHideRoute := len(senders) == 0 && user.HasUnknownRoutes()
-		if mayHideRoute || slices.ContainsFunc(senders, sends) || user.FilterNeeds(cluster) {
-			return false
-		}
-		showsRoutes = showsRoutes || len(senders) > 0 || user.Bootstrap != nil && user.HasAllSenders()
-	}
-	return showsRoutes
+	return getsRequests(proxy, s.Chain(), s.host, s.index)
 }

@@ -25,22 +25,15 @@ func (d *Deployment) HasTemplatedCluster() bool {
 	return d.routing.hasTemplated
 }
 
-// IsAggregateMember reports whether an aggregate cluster lists a cluster, in this proxy or in another user of it. d may be nil.
-func (d *Deployment) IsAggregateMember(cluster string) bool {
-	if d == nil {
-		return false
-	}
-	return slices.ContainsFunc(d.UsersOf(cluster), func(user *Deployment) bool { return user.aggregateMembers()[cluster] })
-}
-
-func (d *Deployment) aggregateMembers() map[string]bool {
+// AggregatesOver returns the aggregate clusters of the proxy that list a cluster.
+func (d *Deployment) AggregatesOver(cluster string) []*eds.Cluster {
 	d.routing.indexMembers.Do(func() {
-		d.routing.isMember = map[string]bool{}
+		d.routing.aggregatesOver = map[string][]*eds.Cluster{}
 		for _, aggregate := range d.aggregates {
 			for _, member := range policy.AggregateMembers(aggregate.Message) {
-				d.routing.isMember[member] = true
+				d.routing.aggregatesOver[member] = append(d.routing.aggregatesOver[member], aggregate)
 			}
 		}
 	})
-	return d.routing.isMember
+	return d.routing.aggregatesOver[cluster]
 }

@@ -126,9 +126,9 @@ static_resources:
 		t.Errorf("got the chains %+v", chains)
 	}
 	for cluster, want := range map[string]deployment.Usage{
-		"retried": {HTTP: true},
-		"primary": {TCP: true, FailsOver: true},
-		"both":    {HTTP: true, TCP: true, HighPriority: true, Hashed: true},
+		"retried": {HTTP: true, DefaultPriority: true},
+		"primary": {TCP: true, DefaultPriority: true, FailsOver: true},
+		"both":    {HTTP: true, TCP: true, HighPriority: true, DefaultPriority: true, Hashed: true},
 		"unused":  {},
 	} {
 		if got := d.RetriesOtherPriorities(cluster); got != (cluster == "retried") {

@@ -63,7 +63,7 @@ func (d *Deployment) maySendTo(hosts *eds.Resource) bool {
 
 func (d *Deployment) mayUse(cluster string) bool {
 	switch {
-	case slices.ContainsFunc(d.Senders(cluster), Sender.MayHaveWeight), d.aggregateMembers()[cluster]:
+	case slices.ContainsFunc(d.Senders(cluster), Sender.MayHaveWeight), len(d.AggregatesOver(cluster)) > 0:
 		return true
 	case d.HasUnknownRoutes(), d.hasUnfinishedRoutes():
 		return true

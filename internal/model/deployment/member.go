@@ -1,18 +1,10 @@
 package deployment
 
-import (
-	"slices"
-
-	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/pkg/eds"
-)
+import "slices"
 
 // IsOnlyMember reports whether a cluster belongs to an aggregate cluster, and no route sends it requests directly. d may be nil.
 func (d *Deployment) IsOnlyMember(cluster string) bool {
-	hasIt := func(aggregate *eds.Cluster) bool {
-		return slices.Contains(policy.AggregateMembers(aggregate.Message), cluster)
-	}
-	if d == nil || !slices.ContainsFunc(d.aggregates, hasIt) {
+	if d == nil || len(d.AggregatesOver(cluster)) == 0 {
 		return false
 	}
 

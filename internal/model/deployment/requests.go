@@ -41,14 +41,14 @@ func (d *Deployment) ReachedRoutes(host *routev3.VirtualHost, find func(*routev3
 
 // FilterNeeds reports whether a filter refuses requests unless a cluster answers its calls.
 func (d *Deployment) FilterNeeds(cluster string) bool {
-	d.routing.findNeeded.Do(func() { d.routing.needed = neededByFilters(d.Chains()) })
+	d.routing.findNeeded.Do(func() { d.routing.needed = neededByFilters(d.Chains(), d.Bootstrap.Runtime()) })
 	return d.routing.needed[cluster]
 }
 
-func neededByFilters(chains []*Chain) map[string]bool {
+func neededByFilters(chains []*Chain, runtime map[string]*structpb.Value) map[string]bool {
 	needed := map[string]bool{}
 	add := func(config *anypb.Any) {
-		if filter := envoyapi.Settings(config); clusterref.FailsClosed(filter) {
+		if filter := envoyapi.Settings(config); clusterref.FailsClosed(filter, runtime) {
 			for _, reference := range clusterref.Within(filter) {
 				needed[reference.Cluster] = true
 			}

@@ -40,6 +40,7 @@ type Chain struct {
 	Spare  controlplane.SpareHosts // of its deployment
 
 	FilterMayChooseSubset bool // kept here because fieldclass.MayChooseSubset reads every route
+	MayBePreempted        bool // likewise for fieldclass.MayPreempt
 }
 
 // ListenerName returns the name of the listener, or its address if it has none.
@@ -66,8 +67,8 @@ type routing struct {
 	indexMirrors sync.Once
 	mirrors      map[string][]Mirror
 
-	indexMembers sync.Once
-	isMember     map[string]bool
+	indexMembers   sync.Once
+	aggregatesOver map[string][]*eds.Cluster
 
 	findTemplated sync.Once
 	hasTemplated  bool
@@ -120,6 +121,7 @@ func Chains(listeners []eds.Listener, configs []eds.RouteConfig, find func(name 
 			}
 		}
 		c.FilterMayChooseSubset = fieldclass.MayChooseSubset(c.Listener, c.HTTP, c.Config)
+		c.MayBePreempted = fieldclass.MayPreempt(c.HTTP, c.Config)
 		if c.Config != nil {
 			used[c.Config.GetName()] = true // a config dump also repeats inline routes
 		}

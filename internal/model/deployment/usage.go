@@ -14,8 +14,9 @@ type Usage struct {
 	HTTP, TCP bool
 	// OtherProxy is the kind of another proxy that routes to the cluster, such as "Redis".
 	OtherProxy string
-	// HighPriority is set if a route has priority HIGH, which has its own circuit breakers.
-	HighPriority bool
+	// HighPriority is set if a route has priority HIGH, which has its own circuit breakers, and DefaultPriority if a route or
+	// TCP proxy does not.
+	HighPriority, DefaultPriority bool
 	// Hashed is set if a route or TCP proxy has a hash_policy.
 	Hashed bool
 	// FailsOver is set for a member of an aggregate cluster that other members follow.
@@ -27,9 +28,10 @@ type Usage struct {
 func (u Usage) union(v Usage) Usage {
 	return Usage{
 		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority, Hashed: u.Hashed || v.Hashed,
-		FailsOver:    u.FailsOver || v.FailsOver,
-		RewritesHost: u.RewritesHost || v.RewritesHost,
-		OtherProxy:   cmp.Or(u.OtherProxy, v.OtherProxy),
+		DefaultPriority: u.DefaultPriority || v.DefaultPriority,
+		FailsOver:       u.FailsOver || v.FailsOver,
+		RewritesHost:    u.RewritesHost || v.RewritesHost,
+		OtherProxy:      cmp.Or(u.OtherProxy, v.OtherProxy),
 	}
 }
 
@@ -88,12 +90,12 @@ func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 
 func (s Sender) usage() Usage {
 	if s.Route == nil {
-		return Usage{TCP: true, Hashed: len(s.Chain.TCP.GetHashPolicy()) > 0}
+		return Usage{TCP: true, DefaultPriority: true, Hashed: len(s.Chain.TCP.GetHashPolicy()) > 0}
 	}
 	action := s.Route.GetRoute()
+	isHigh := action.GetPriority() == corev3.RoutingPriority_HIGH
 	return Usage{
-
-		HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, Hashed: len(action.GetHashPolicy()) > 0,
+		HTTP: true, HighPriority: isHigh, DefaultPriority: !isHigh, Hashed: len(action.GetHashPolicy()) > 0,
 		RewritesHost: action.GetAutoHostRewrite().GetValue() && s.Weighted.GetHostRewriteLiteral() == "",
 	}
 }

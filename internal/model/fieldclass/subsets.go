@@ -88,16 +88,6 @@ func overridesOf(filter string, routes *routev3.RouteConfiguration) (overrides [
 	return overrides
 }
 
-// HandlesOnlyResponses reports whether a filter is Lua whose scripts are all known, and have no handler for requests.
-func HandlesOnlyResponses(f *hcmv3.HttpFilter, routes *routev3.RouteConfiguration) bool {
-	if !f.GetTypedConfig().MessageIs(&luav3.Lua{}) {
-		return false
-	}
-	settings := append(overridesOf(f.GetName(), routes), f.GetTypedConfig())
-	handlesRequests := func(config *anypb.Any) bool { return bytes.Contains(config.GetValue(), []byte("envoy_on_request")) }
-	return !slices.ContainsFunc(settings, handlesRequests) && !runsUnseenLua(settings)
-}
-
 // loadsLua matches a call that loads more code, also through pcall.
 var loadsLua = regexp.MustCompile(`\b(require|dofile|loadfile|loadstring)\s*[("'\[,]|\bload\s*\(`)
 

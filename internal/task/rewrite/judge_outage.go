@@ -32,19 +32,12 @@ func isServed(r *simulate.Result) bool {
 
 func hasLEDS(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLedsClusterLocalityConfig() != nil }
 
-func mayHaveHostInService(cla *endpointv3.ClusterLoadAssignment) bool {
-	isUp := func(e *endpointv3.LbEndpoint) bool { return !hostload.IsDown(e.GetHealthStatus().String()) }
-	return slices.ContainsFunc(cla.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
-		return hasLEDS(g) || slices.ContainsFunc(g.GetLbEndpoints(), isUp)
-	})
-}
-
 // outage refuses an update that leaves the requests of some viewpoint without a host.
 func (j *judgement) outage(f *File) *Refusal {
 	if len(j.unserved) == 0 || slices.ContainsFunc(j.now.Assignment.GetEndpoints(), hasLEDS) || f.isSpare(j.now) {
 		return nil
 	}
-	if !mayHaveHostInService(j.now.Assignment) {
+	if !hostload.MayHaveHostInService(j.now.Assignment) {
 		return &Refusal{Kind: Outage, Reason: j.was.Name + " would have no host in service"}
 	}
 
@@ -99,7 +92,7 @@ func (f *File) removedCluster(pairs []versions, after *eds.File) *Refusal {
 	}
 
 	for _, p := range pairs {
-		if p.now != nil || p.was.Cluster == nil || !mayHaveHostInService(p.was.Assignment) {
+		if p.now != nil || p.was.Cluster == nil || !hostload.MayHaveHostInService(p.was.Assignment) {
 			continue
 		}
 		name := p.was.ClusterName()
@@ -119,7 +112,7 @@ func (f *File) removedCluster(pairs []versions, after *eds.File) *Refusal {
 func (f *File) emptyDestination(after *eds.File) *Refusal {
 	for _, r := range after.Used() {
 		gains := r.Cluster != nil && slices.Contains(f.gaining, r.ClusterName())
-		if gains && r.Kind() == eds.KindAssignment && !hasUnusedHosts(r) && !mayHaveHostInService(r.Assignment) {
+		if gains && r.Kind() == eds.KindAssignment && !hasUnusedHosts(r) && !hostload.MayHaveHostInService(r.Assignment) {
 			reason := fmt.Sprintf("requests would move to the cluster %q, which has no host in service", r.ClusterName())
 			return &Refusal{Kind: Outage, Reason: reason, Advice: "first add or undrain hosts in that cluster"}
 		}

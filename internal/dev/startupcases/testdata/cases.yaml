@@ -10,12 +10,14 @@ template: |
         cluster_name: web
         endpoints:
         - lb_endpoints:
-          - endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: $BACKEND}}}
+          - endpoint: {address: {$ADDRESS}}
             metadata: {filter_metadata: {envoy.lb: {version: v1}}}
             health_status: $HEALTH
       $CLUSTER
+    $CLUSTERS
     listeners:
     - address: {socket_address: {address: 127.0.0.1, port_value: $LISTENER}}
+      $IN_LISTENER
       filter_chains:
       - filters:
         - name: http
@@ -45,6 +47,26 @@ defaults:
   MATCH: 'cluster: web, metadata_match: {filter_metadata: {envoy.lb: {version: $VERSION}}}'
   ANSWER: '{match: {prefix: /}, direct_response: {status: 200}}'
   CLOSED: 'circuit_breakers: {thresholds: [{max_requests: 0}]}'
+  ADDRESS: '$SOUND'
+  SOUND: 'socket_address: {address: 127.0.0.1, port_value: $BACKEND}'
+  PORT_0: 'socket_address: {address: 127.0.0.1, port_value: 0}'
+  INTERNAL: 'envoy_internal_address: {server_listener_name: inner}'
+  SPARE: '{name: spare, load_assignment: {cluster_name: spare, endpoints: [{lb_endpoints: [{endpoint: {address: {$SOUND}}}]}]}}'
+  AGGREGATE: |-
+    - $SPARE
+      - {name: both, lb_policy: CLUSTER_PROVIDED, cluster_type: {name: a, typed_config: {$EXTENSION.clusters.aggregate.v3.ClusterConfig, clusters: [$MEMBERS]}}}
+  NO_PANIC: 'common_lb_config: {healthy_panic_threshold: {value: 0}}'
+  LUA: '{name: x, typed_config: {$EXTENSION.filters.http.lua.v3.Lua, default_source_code: {inline_string: "function envoy_on_request(h)\n$SCRIPT\nend"}}}, $ROUTER'
+  PROBE: '{name: x, typed_config: {$EXTENSION.filters.http.health_check.v3.HealthCheck, pass_through_mode: $PASSES, headers: [{name: ":path", string_match: {exact: /}}]}}, $ROUTER'
+  PASSES: 'false'
+  LIMITER: '{name: f, typed_config: {$EXTENSION.filters.http.ratelimit.v3.RateLimit, domain: a, rate_limit_service: {grpc_service: $GRPC}, $LIMITING}}, $ROUTER'
+  LIMITING: 'failure_mode_deny: true'
+  ACTIONS: 'actions: [{generic_key: {descriptor_value: a}}]'
+  SNI: 'filter_chain_match: {server_names: [example.com]}'
+  TCP: 'filters: [$CHOOSER {name: t, typed_config: {$EXTENSION.filters.network.tcp_proxy.v3.TcpProxy, stat_prefix: t, $ROUTE}}]'
+  ONLY_TCP: 'default_filter_chain: {$TCP}'
+  OTHER_PORT: 'filter_chain_match: {destination_port: 1}'
+  STATE: '{name: s, typed_config: {$EXTENSION.filters.network.set_filter_state.v3.Config, on_new_connection: [{object_key: $KEY, format_string: {text_format_source: {inline_string: web}}}]}},'
 cases:
 - name: no mistake
   status: 200
@@ -317,3 +339,266 @@ cases:
     ROUTES: '{match: {prefix: /}, direct_response: {status: 503}, metadata: {filter_metadata: {envoy-gateway: {resources: [{kind: HTTPRoute, namespace: shop, name: cart}]}}}}'
   rule: route-backend-unusable
   status: 503
+- name: only chain needs the TLS inspector
+  set:
+    CHAIN: '$SNI'
+  rule: tls-inspector-missing
+  outage: true
+- name: default chain serves without the TLS inspector
+  set:
+    CHAIN: '$SNI'
+    IN_LISTENER: '$ONLY_TCP'
+  rule: tls-inspector-missing
+  status: 200
+- name: only host has port 0
+  set:
+    ADDRESS: '$PORT_0'
+  rule: port-zero
+  outage: true
+  status: 503
+- name: port 0 in an unused cluster
+  set:
+    ADDRESS: '$PORT_0'
+    ROUTES: '$ANSWER'
+  rule: port-zero
+  status: 200
+- name: port 0 behind a script that answers
+  set:
+    ADDRESS: '$PORT_0'
+    FILTERS: '$LUA'
+    SCRIPT: 'h:respond({['':status''] = ''200''}, '''')'
+  rule: port-zero
+  status: 200
+- name: internal address without the extension
+  set:
+    ADDRESS: '$INTERNAL'
+  rule: internal-address-needs-extension
+  outage: true
+  status: 503
+- name: internal address without its listener
+  set:
+    ADDRESS: '$INTERNAL'
+    TOP: 'bootstrap_extensions: [{name: envoy.bootstrap.internal_listener, typed_config: {$EXTENSION.bootstrap.internal_listener.v3.InternalListener}}]'
+  rule: internal-address-needs-extension
+  outage: true
+  status: 503
+- name: only member is misspelt
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'wbe'
+  rule: aggregate-member-missing
+  outage: true
+  status: 503
+- name: one member is misspelt and the other is empty
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'wbe, empty'
+  rule: aggregate-member-missing
+  outage: true
+  status: 503
+- name: one of two members is misspelt
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'wbe, web'
+  rule: aggregate-member-missing
+  status: 200
+- name: circuit breaker of 0 in the first member
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'web, spare'
+    CLUSTER: '$CLOSED'
+  rule: circuit-breaker-zero aggregate-member-without-health-source
+  outage: true
+  status: 503
+- name: circuit breaker of 0 in a standby member
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'spare, web'
+    CLUSTER: '$CLOSED'
+  rule: circuit-breaker-zero aggregate-member-without-health-source
+  status: 200
+- name: no usable host in the first member
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'web, spare'
+    HEALTH: 'UNHEALTHY'
+    CLUSTER: '$NO_PANIC'
+  rule: no-usable-endpoint aggregate-member-without-health-source
+  status: 200
+- name: no usable host in the only member
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'web'
+    HEALTH: 'UNHEALTHY'
+    CLUSTER: '$NO_PANIC'
+  rule: no-usable-endpoint
+  outage: true
+  status: 503
+- name: no connections for the member behind a TCP proxy
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'web'
+    CLUSTER: 'circuit_breakers: {thresholds: [{max_connections: 0}]}'
+    ROUTES: '$ANSWER'
+    CHAIN: '$OTHER_PORT'
+    IN_LISTENER: '$ONLY_TCP'
+  status: 200
+- name: undefined cluster behind a script that adds a header
+  set:
+    ROUTE: 'cluster: gone'
+    ROUTING: 'validate_clusters: false'
+    FILTERS: '$LUA'
+    SCRIPT: '-- h:respond()\nh:headers():add(''x-a'', ''1'')'
+  rule: route-cluster-unknown
+  outage: true
+  status: 503
+- name: empty cluster behind the health check filter
+  set:
+    ROUTES: '{match: {path: /}, route: {$ROUTE}}'
+    ROUTE: 'cluster: empty'
+    FILTERS: '$PROBE'
+  rule: destination-without-hosts
+  status: 200
+- name: circuit breaker of 0 behind the health check filter
+  set:
+    ROUTES: '{match: {path: /}, route: {$ROUTE}}'
+    CLUSTER: '$CLOSED'
+    FILTERS: '$PROBE'
+  rule: circuit-breaker-zero
+  status: 200
+- name: empty cluster behind a health check filter that passes through
+  set:
+    ROUTES: '{match: {path: /}, route: {$ROUTE}}'
+    ROUTE: 'cluster: empty'
+    FILTERS: '$PROBE'
+    PASSES: 'true'
+  rule: destination-without-hosts
+  outage: true
+  status: 503
+- name: circuit breaker of 0 for another priority
+  set:
+    ROUTE: 'cluster: web, priority: HIGH'
+    CLUSTER: '$CLOSED'
+  status: 200
+- name: TCP proxy to an undefined cluster
+  set:
+    ROUTES: '$ANSWER'
+    CHAIN: '$OTHER_PORT'
+    IN_LISTENER: '$ONLY_TCP'
+    ROUTE: 'cluster: gone'
+  rule: route-cluster-unknown
+  outage: true
+- name: TCP proxy whose cluster a filter chooses
+  set:
+    ROUTES: '$ANSWER'
+    CHAIN: '$OTHER_PORT'
+    IN_LISTENER: '$ONLY_TCP'
+    ROUTE: 'cluster: gone'
+    CHOOSER: '$STATE'
+    KEY: 'envoy.tcp_proxy.cluster'
+  rule: route-cluster-unknown
+  status: 200
+- name: TCP proxy behind a filter that sets other state
+  set:
+    ROUTES: '$ANSWER'
+    CHAIN: '$OTHER_PORT'
+    IN_LISTENER: '$ONLY_TCP'
+    ROUTE: 'cluster: gone'
+    CHOOSER: '$STATE'
+    KEY: 'envoy.network.upstream_server_name'
+  rule: route-cluster-unknown
+  outage: true
+- name: keepalive that is off by its probes
+  set:
+    CLUSTER: 'upstream_connection_options: {tcp_keepalive: {keepalive_probes: 0, keepalive_time: 40000}}'
+  status: 200
+- name: keepalive that is off by its time
+  set:
+    CLUSTER: 'upstream_connection_options: {tcp_keepalive: {keepalive_time: 0, keepalive_probes: 200}}'
+  status: 200
+- name: keepalive that is off by its interval
+  set:
+    CLUSTER: 'upstream_connection_options: {tcp_keepalive: {keepalive_interval: 0, keepalive_time: 40000}}'
+  status: 200
+- name: keepalive on a pipe
+  set:
+    ADDRESS: 'pipe: {path: $PIPE}'
+    CLUSTER: 'upstream_connection_options: {tcp_keepalive: {keepalive_time: 40000}}'
+  status: 200
+- name: rate limit that fails closed
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}]'
+  rule: cluster-unknown
+  outage: true
+  status: 500
+- name: rate limit that fails open by percentage
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}]'
+    LIMITING: 'failure_mode_deny: true, failure_mode_deny_percent: {default_value: {numerator: 0}}'
+  rule: cluster-unknown
+  status: 200
+- name: rate limit that fails closed by percentage
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}]'
+    LIMITING: 'failure_mode_deny_percent: {default_value: {numerator: 100}}'
+  rule: cluster-unknown
+  outage: true
+  status: 500
+- name: rate limit that is not enforced
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}]'
+    LIMITING: 'failure_mode_deny: true, filter_enforced: {default_value: {numerator: 0}}'
+  rule: cluster-unknown
+  outage: true
+  status: 500
+- name: rate limit of another stage
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{stage: 1, $ACTIONS}]'
+  rule: cluster-unknown
+  status: 200
+- name: rate limit for internal requests
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}]'
+    LIMITING: 'failure_mode_deny: true, request_type: internal'
+  rule: cluster-unknown
+  status: 200
+- name: rate limit after the response
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{apply_on_stream_done: true, $ACTIONS}]'
+  rule: cluster-unknown
+  status: 200
+- name: rate limit that a route overrides
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}]'
+    ROUTE: 'cluster: web, rate_limits: [{stage: 1, $ACTIONS}]'
+  rule: cluster-unknown
+  status: 200
+- name: rate limit that a route ignores
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}], typed_per_filter_config: {f: {$EXTENSION.filters.http.ratelimit.v3.RateLimitPerRoute, vh_rate_limits: IGNORE}}'
+  rule: cluster-unknown
+  status: 200
+- name: rate limit before a direct response
+  set:
+    FILTERS: '$LIMITER'
+    HOST: 'rate_limits: [{$ACTIONS}]'
+    ROUTES: '$ANSWER'
+  rule: cluster-unknown
+  status: 200
