@@ -121,7 +121,7 @@ to another cluster or subset needs review, unless --max-shift allows it.`,
 	cmd.Flags().Lookup("verbose").Usage = "print every edit, host and note, what to check, and the files that were used or skipped"
 	o.Live.Bind(cmd)
 	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file or glob with the clusters and their routes")
-	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
+	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name, and the routes to it")
 	flagset.EnumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "compare the traffic of assignments under this load balancing policy")
 	cmd.Flags().BoolVar(&o.localityWeighted, "locality-weighted", false,
 		"whether Envoy uses locality weights where the cluster is not in the input (default: compare both ways)")

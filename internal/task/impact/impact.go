@@ -49,12 +49,12 @@ func compareSides(before, after side.Side, o match.Options) (*result.Report, err
 		run     func() error
 		applies bool
 	}{
-		{inClusters.CompareClusters, o.ComparesAll()},
-		{inRoutes.CompareProxies, o.Name == ""},
+		{inClusters.CompareClusters, !o.AssignmentsOnly},
+		{inRoutes.CompareProxies, true},
 		{inRoutes.CheckNotServed, o.ComparesAll()},
 		{inFiles.Compare, o.ComparesAll()},
-		{inRoutes.ReviewDeadRoutes, o.ComparesAll()},
-		{inRoutes.ReviewEmptySubsets, o.ComparesAll()},
+		{inRoutes.ReviewDeadRoutes, !o.AssignmentsOnly},
+		{inRoutes.ReviewEmptySubsets, !o.AssignmentsOnly},
 		{inRoutes.ReviewDoubtfulListeners, o.ComparesAll()},
 		{inClusters.CheckSubsets, true},
 		{inClusters.FindLeftOut, true},

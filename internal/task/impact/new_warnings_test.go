@@ -105,7 +105,7 @@ func TestBreakerOfZero(t *testing.T) {
 		closing("standby member", "cluster: last", review),
 		closing("unused", "cluster: next", review),
 		closing("weight of zero", "weighted_clusters: {clusters: [{name: web, weight: 0}, {name: next, weight: 1}]}", review),
-		closing("another priority", "cluster: web, priority: HIGH", review),
+		closing("another priority", "cluster: web, priority: HIGH", "review circuit_breakers x1"),
 		{"connections of HTTP", with("cluster: web", ""), web.edited("max_pending_requests", "max_connections"), "review circuit_breakers x1"},
 		{"ignore comment", with("cluster: web", ""), web.edited("\n  clusters:", "\n  # edsctl:ignore circuit-breaker-zero\n  clusters:"), fails},
 		{"requests arrive", with("cluster: next", closed), web, "fail circuit-breaker-zero shift"},

@@ -38,12 +38,11 @@ func (b brief) hasTable(s *gate.Subject, t *diff.Traffic) bool {
 	return slices.ContainsFunc(t.Modes(), movesInPart)
 }
 
-// movesInPart reports whether some but not all of the traffic moves, or only hash keys do.
+// movesInPart reports whether some but not all of the traffic moves, or any hash keys do.
 func movesInPart(t *diff.Traffic) bool {
-	if moved := MovedTraffic(t); moved > report.RoundingError {
-		return moved < 1-report.RoundingError
-	}
-	return t.KeysMoved != nil && *t.KeysMoved > 0
+	moved := MovedTraffic(t)
+	isPartial := moved > report.RoundingError && moved < 1-report.RoundingError
+	return isPartial || t.KeysMoved != nil && *t.KeysMoved > 0
 }
 
 // effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.

@@ -33,6 +33,9 @@ func (c *Comparer) CompareClusters() error {
 	if c.Old.Live.Scheme != "" || c.New.Live.Scheme != "" {
 		return nil
 	}
+	if c.Name != "" && !c.ShowsNamedClusters() {
+		return nil
+	}
 	bothHaveClusters := len(c.Old.Clusters) > 0 && len(c.New.Clusters) > 0
 	if !c.BothWhole() && !bothHaveClusters {
 		return nil
@@ -42,6 +45,10 @@ func (c *Comparer) CompareClusters() error {
 	newKey := func(r *eds.Resource) pairing.Key { return clusterKey(c.New, r) }
 	for _, p := range match.ByKeys(c.Old.Clusters, c.New.Clusters, oldKey, newKey) {
 		either := cmp.Or(p.New, p.Old)
+		if !c.IsNamed(either.ClusterName()) {
+			continue
+		}
+
 		oldIsCovered := p.Old == nil || c.Old.SeenClusters[side.ClusterIDOf(p.Old)]
 		newIsCovered := p.New == nil || c.New.SeenClusters[side.ClusterIDOf(p.New)]
 		changesKind := p.Old != nil && p.New != nil && p.Old.Kind() != p.New.Kind()

@@ -30,7 +30,7 @@ func (c *Comparer) CheckSubsets() error {
 			continue
 		}
 
-		if c.AssignmentsOnly {
+		if !c.ComparesAll() {
 			u.dropShownSubsets(c.ComparedFlows)
 		}
 

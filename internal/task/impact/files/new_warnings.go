@@ -77,6 +77,10 @@ func hasBaseline(p result.FilePair, isWhole bool) bool {
 func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 	var was, now []diag.Finding
 	for _, f := range warningsIn(c.New.Workspace.Findings(p.New), match.ClientsOfFiles(p)) {
+		if f.Rule == "eds-no-endpoints" { // an old empty file is not new once it gets a route, which is judged itself
+			f.Severity = diag.Warning
+		}
+
 		// Neither an old finding nor an ignore comment excuses requests that newly fail.
 		if about := resourceOf(p.New, &f); f.Rule == result.ReasonBreaker && c.overflowsMore(about) {
 			warnings = append(warnings, result.Warning{Finding: f, About: about, Harmful: true})

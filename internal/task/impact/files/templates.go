@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
@@ -46,7 +47,7 @@ func (c *Comparer) reviewTemplate(was, now *template) {
 			r.Doubt = cmp.Or(r.Doubt, "this is harmless with the real value of "+s.Text)
 			involved = append(involved, s.Text)
 		}
-		hideDirections(r, slices.Concat(was.slots, now.slots))
+		hideDirections(r, was, now)
 		if slices.ContainsFunc(slots, slot.isFigure) && !r.IsRejected() {
 			dropShares(r)
 			listsChanges = false
@@ -72,17 +73,24 @@ func (c *Comparer) reviewTemplate(was, now *template) {
 	c.Add(u.Review(u.File, was.name, now.name))
 }
 
-// hideDirections removes the claim that a timeout rises or falls if one of its values is a sample.
-func hideDirections(r *result.Result, slots []slot) {
+// hideDirections removes the claim that a limit rises or falls if one of its values is a sample.
+func hideDirections(r *result.Result, was, now *template) {
 	for i, c := range r.Changes {
-		isSample := func(s slot) bool {
-			shown, _ := s.AsDuration()
-			return shown != "" && (shown == c.Old || shown == c.New)
-		}
-		if c.Limit != "" && slices.ContainsFunc(slots, isSample) {
+		if c.Limit != "" && (was.showsSample(c.OldFile, c.OldLine, c.Old) || now.showsSample(c.File, c.Line, c.New)) {
 			r.Changes[i].Limit = ""
 		}
 	}
+}
+
+// showsSample reports whether the value of a change comes from a sample. One that is not distinct counts only on its own line.
+func (t *template) showsSample(file string, line int, value string) bool {
+	return slices.ContainsFunc(t.slots, func(s slot) bool {
+		if !s.IsDistinct() {
+			return file == t.name && line == s.Span.Start.Line && strings.Contains(value, s.Value)
+		}
+		duration, _ := s.AsDuration()
+		return strings.Contains(value, strings.TrimSuffix(s.Value, "s")) || duration != "" && strings.Contains(value, duration)
+	})
 }
 
 // dropShares removes the figures that were computed from a sample, which a reviewer would take for real ones. That more requests

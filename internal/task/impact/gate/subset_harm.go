@@ -33,7 +33,7 @@ func judgeSubsetShifts(r *result.Result, p Policy) []result.Reason {
 	var worst result.SubsetTraffic
 	largest := *cmp.Or(p.MaxShift, new(0.0))
 	for _, s := range r.Subsets {
-		if moved := countedShift(s.Traffic, r.Shift(s.Traffic), p); moved > max(largest, newlyLost(s.Traffic))+result.Negligible {
+		if moved := countedShift(r, s.Traffic, r.Shift(s.Traffic), p); moved > max(largest, newlyLost(s.Traffic))+result.Negligible {
 			worst, largest = s, moved
 		}
 	}

@@ -45,7 +45,7 @@ func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest fl
 	var harms []trafficHarm
 	for _, t := range traffic.Modes() {
 		shift := r.Shift(t)
-		own := trafficHarms(r, t, countedShift(t, shift, p), p.MaxShift)
+		own := trafficHarms(r, t, countedShift(r, t, shift, p), p.MaxShift)
 		if t == traffic.LocalityWeighted {
 			harms, own = joinModes(harms, own)
 		}
@@ -67,11 +67,17 @@ func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest fl
 }
 
 // countedShift returns the share of a shift, or 0 if it needs neither a limit nor a review.
-func countedShift(t *diff.Traffic, shift result.Shift, p Policy) float64 {
+func countedShift(r *result.Result, t *diff.Traffic, shift result.Shift, p Policy) float64 {
 	switch {
 	case p.MaxShift != nil, shift.Redirected > newlyLost(t)+result.Negligible:
 		return shift.Share
-	case p.MaxLoad != nil, result.MovesOf(t).NoHostGains():
+	case p.MaxLoad != nil:
+		return 0
+	}
+
+	moves := result.MovesOf(t)
+	hidesLoad := r.LoadGap != "" && moves.HasHeavyNewcomer()
+	if moves.NoHostGains() && !hidesLoad {
 		return 0
 	}
 	return shift.Share

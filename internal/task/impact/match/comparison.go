@@ -38,22 +38,29 @@ type Comparison struct {
 	ClustersChanged bool                   // an assignment or a cluster differs
 	Rejections      map[ReportedError]bool // the errors that have a reason
 
-	HostLabels labelindex.Cache              // the hosts of each assignment, by their envoy.lb labels
-	finders    map[*eds.Resource]*eds.Finder // see SpanOf
+	HostLabels       labelindex.Cache              // the hosts of each assignment, by their envoy.lb labels
+	named            map[string]bool               // see IsNamed
+	bothShowClusters bool                          // before any were lent
+	finders          map[*eds.Resource]*eds.Finder // see SpanOf
 }
 
 // PairSides indexes two sides, and pairs their files, proxies and assignments.
 func PairSides(before, after side.Side, o Options) *Comparison {
+	adoptDelivery(before, after)
+	adoptDelivery(after, before)
+
 	c := &Comparison{
-		Options:       o,
-		Old:           side.NewIndex(before, o.Routing),
-		New:           side.NewIndex(after, o.Routing),
-		Report:        result.Report{Notes: mergeNotes(before.Notes, after.Notes), LastLines: map[result.FileLine]int{}},
-		Errors:        ErrorTable{},
-		Compared:      Ledger{},
-		ComparedFlows: map[route.FlowID]bool{},
-		Rejections:    map[ReportedError]bool{},
-		finders:       map[*eds.Resource]*eds.Finder{},
+		Options:          o,
+		Old:              side.NewIndex(before, o.Routing),
+		New:              side.NewIndex(after, o.Routing),
+		Report:           result.Report{Notes: mergeNotes(before.Notes, after.Notes), LastLines: map[result.FileLine]int{}},
+		Errors:           ErrorTable{},
+		Compared:         Ledger{},
+		ComparedFlows:    map[route.FlowID]bool{},
+		Rejections:       map[ReportedError]bool{},
+		named:            clustersBehind(o.Name, before, after),
+		bothShowClusters: !hasOnlyAssignments(before) && !hasOnlyAssignments(after),
+		finders:          map[*eds.Resource]*eds.Finder{},
 	}
 
 	c.Files = PairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)

@@ -2,6 +2,7 @@ package match
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -26,10 +27,44 @@ func CheckName(before, after side.Side, name string) error {
 		err := fmt.Errorf("--name: %s does not show the endpoints of %q, so they cannot be compared", clusters[0].File, name)
 		return hint.With(err, "save /config_dump?include_eds")
 	}
-	if len(was)+len(now) > 0 {
+	if len(was)+len(now)+len(namedClusters(before, name))+len(namedClusters(after, name)) > 0 {
 		return nil
 	}
 	return suggest.NoSuchName(name, workspace.NamesOf(workspace.ResourcesOf(slices.Concat(before.Files, after.Files))...))
+}
+
+// IsNamed reports whether the comparison is about a cluster, or about a member of it.
+func (c *Comparison) IsNamed(cluster string) bool { return c.Name == "" || c.named[cluster] }
+
+// clustersBehind returns the clusters that a name selects on any side, and the aggregate clusters over them.
+func clustersBehind(name string, sides ...side.Side) map[string]bool {
+	if name == "" {
+		return nil
+	}
+
+	clusters := map[string]bool{name: true}
+	for _, s := range sides {
+		for _, r := range namedClusters(s, name) {
+			clusters[r.ClusterName()] = true
+		}
+	}
+
+	for _, member := range slices.Collect(maps.Keys(clusters)) {
+		for _, s := range sides {
+			for _, d := range s.Deployments {
+				for _, aggregate := range d.AggregatesOver(member) {
+					clusters[aggregate.Message.GetName()] = true
+				}
+			}
+		}
+	}
+	return clusters
+}
+
+// ShowsNamedClusters reports whether a named cluster that only one side has was added or removed. A name also serves to compare
+// a whole configuration with mere EDS files.
+func (c *Comparison) ShowsNamedClusters() bool {
+	return c.bothShowClusters || c.Checkout != nil && len(c.Updates) == 0
 }
 
 func isDumpedWithoutEndpoints(r *eds.Resource) bool {

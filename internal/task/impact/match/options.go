@@ -9,7 +9,7 @@ import (
 
 // Options apply to both sides of a comparison.
 type Options struct {
-	Name string // if set, only the assignments and clusters with this name are compared
+	Name string // if set, only the assignments and clusters with this name, and the routes to them, are compared
 	// AssignmentsOnly limits the comparison to assignments, their clusters and what routes choose between clusters.
 	AssignmentsOnly bool
 	Profile         workspace.Profile

@@ -91,7 +91,7 @@ func higher(first, second *result.HostLoad) *result.HostLoad {
 	return second
 }
 
-// needsFactors is false if hosts are only added or restored, and if the only requests that move are those that fail.
+// needsFactors is false if ordinary hosts are only added or restored, and if the only requests that move are those that fail.
 func needsFactors(r *result.Result, t *diff.Traffic) bool {
 	if !result.IsAccepted(t) || t.After.Unavailable+t.After.Dropped+t.After.LocalReply > 1-result.Negligible {
 		return false
@@ -99,13 +99,14 @@ func needsFactors(r *result.Result, t *diff.Traffic) bool {
 
 	shift := r.Shift(t)
 	isRedirected := len(t.After.Clusters) > 0 && shift.Redirected > max(0, t.Unavailable.Delta+t.Dropped.Delta)+result.Negligible
-	if isRedirected {
+	moves := result.MovesOf(t)
+	if isRedirected || moves.HasHeavyNewcomer() {
 		return true
 	}
 	if r.OnlyAddsHosts() { // old hosts can gain a little even then, as when a hash ring is rebuilt
 		return false
 	}
-	return shift.Share > result.Negligible && !result.MovesOf(t).NoHostGains()
+	return shift.Share > result.Negligible && !moves.NoHostGains()
 }
 
 func (g HostGroup) newLoad(name string, t *diff.Traffic, load, byDefault hostload.Load) *result.HostLoad {

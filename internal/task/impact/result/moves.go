@@ -186,31 +186,71 @@ func (m Moves) betweenRegions() float64 {
 }
 
 // changesWeights reports whether a host or a locality that stays gets another weight, or its weight begins or ceases to count.
+// A heavy newcomer is such a change too, but a locality's weight that only counts its hosts is none.
 func (m Moves) changesWeights() bool {
 	isReweighted := func(h hostMove) bool { return h.was != nil && max(h.was.Weight, 1) != max(h.latest().Weight, 1) }
-	if slices.ContainsFunc(m.hosts, isReweighted) {
+	if slices.ContainsFunc(m.hosts, isReweighted) || m.HasHeavyNewcomer() {
 		return true
 	}
 
 	before, after := localityWeights(m.traffic.Before), localityWeights(m.traffic.After)
 	for locality, weight := range before {
-		if now, stays := after[locality]; stays && now != weight {
+		if now, stays := after[locality]; stays && now.value != weight.value && !(weight.countsHosts && now.countsHosts) {
 			return true
 		}
 	}
 	return false
 }
 
-// localityWeights returns the weights of the localities that get requests. They are 0 where they are ignored.
-func localityWeights(r *simulate.Result) map[pool]uint32 {
-	weights := map[pool]uint32{}
+// HasHeavyNewcomer reports whether requests go to a new host or locality that is heavier than every old one of its cluster.
+func (m Moves) HasHeavyNewcomer() bool {
+	heaviest := map[string]uint32{} // by cluster
+	for _, h := range m.hosts {
+		if h.was != nil {
+			heaviest[h.was.Cluster] = max(heaviest[h.was.Cluster], h.was.Weight, 1)
+		}
+	}
+	for _, h := range m.hosts {
+		if old, hadHosts := heaviest[h.latest().Cluster]; hadHosts && h.was == nil && h.after > 0 && h.now.Weight > old {
+			return true
+		}
+	}
+
+	clear(heaviest)
+	before := localityWeights(m.traffic.Before)
+	for locality, weight := range before {
+		heaviest[locality.cluster] = max(heaviest[locality.cluster], weight.value, 1)
+	}
+	for locality, weight := range localityWeights(m.traffic.After) {
+		_, isOld := before[locality]
+		if old := heaviest[locality.cluster]; !isOld && !weight.countsHosts && old > 0 && weight.value > old {
+			return true
+		}
+	}
+	return false
+}
+
+type localityWeight struct {
+	value       uint32 // 0 if it is ignored
+	countsHosts bool
+}
+
+// localityWeights returns the weights of the localities that get requests.
+func localityWeights(r *simulate.Result) map[pool]localityWeight {
+	hosts := map[pool]uint32{}
+	for i := range r.Endpoints {
+		e := &r.Endpoints[i]
+		hosts[pool{e.Cluster, e.Priority, e.Locality}]++
+	}
+
+	weights := map[pool]localityWeight{}
 	for _, p := range r.Priorities {
 		for _, l := range p.Localities {
 			switch key := (pool{p.Cluster, p.Priority, l.LocalityID}); {
 			case l.EffectiveWeight > 0:
-				weights[key] = l.Weight
+				weights[key] = localityWeight{value: l.Weight, countsHosts: l.Weight == hosts[key]}
 			case l.Share > 0:
-				weights[key] = 0
+				weights[key] = localityWeight{}
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func (c *chainComparison) checkDomains(r *result.Result, was, now node, hosts []
 	slices.Sort(domains)
 	for _, domain := range slices.Compact(domains) {
 		from, to := pairOf[route.HostFor(before, domain)], pairOf[route.HostFor(after, domain)]
-		if from.Old == nil || from == to {
+		if from.Old == nil || from == to || !c.concerns(*from.Old, *cmp.Or(to.New, &node{})) {
 			continue
 		}
 

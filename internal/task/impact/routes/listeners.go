@@ -125,10 +125,11 @@ func (c *Comparer) CompareProxies() error {
 	var skipped []string
 	wasRequested, isRequested := match.RequestedRoutes(c.Old), match.RequestedRoutes(c.New)
 	for _, p := range c.Proxies {
-		if c.IsUntouched(p, c.effects) {
+		isOneSided := p.Old == nil || p.New == nil
+		if c.IsUntouched(p, c.effects) || isOneSided && c.Name != "" && c.Checkout == nil {
 			continue
 		}
-		if !c.AssignmentsOnly {
+		if c.ComparesAll() {
 			c.compareBootstraps(p)
 		}
 
@@ -140,6 +141,7 @@ func (c *Comparer) CompareProxies() error {
 		oldFiles, newFiles := listenerFilesOf(c.Old, p.Old, before, pairs), listenerFilesOf(c.New, p.New, after, pairs)
 		for _, pair := range pairs {
 			switch either := cmp.Or(pair.New, pair.Old); {
+			case !c.concernsListener(pair.Old) && !c.concernsListener(pair.New):
 			case pair.Old != nil && pair.New != nil:
 				earlier := len(c.Report.Results)
 				unknown, err := c.compareListeners(p, pair.Old, pair.New)
@@ -267,6 +269,8 @@ func (c *Comparer) compareListeners(p match.ProxyPair, was, now *listener) (skip
 	}
 	for _, pair := range pairChains(was.chains, now.chains) {
 		switch {
+		case !c.concerns(pair.Old.node(), pair.New.node()):
+			continue
 		case c.losesRoutes(pair.Old, pair.New):
 			c.failLostRoutes(pair.Old)
 		case pair.Old != nil && pair.New != nil && pair.Old.Known != pair.New.Known:

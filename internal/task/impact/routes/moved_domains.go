@@ -54,7 +54,7 @@ func (c *chainComparison) followDomain(domain string, m domainMove) error {
 		}
 
 		key := fmt.Sprintln(treatmentOf(was), treatmentOf(now), h.Undecided)
-		if seen[key] || !m.canLose(was, now) || c.New.HasVariable(now.at.File, treatmentOf(now)) {
+		if seen[key] || !m.canLose(was, now) || !c.concerns(*was, *now) || c.New.HasVariable(now.at.File, treatmentOf(now)) {
 			continue
 		}
 		seen[key] = true

@@ -39,7 +39,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 		}
 		isReported := isPair[nodePair{Old: was, New: now}]
 		losesNothing := answersWithError(was) && (!forwards(now) || isNotFoundPage(was))
-		if isReported || losesNothing {
+		if isReported || losesNothing || !c.concerns(*was, *now) {
 			continue
 		}
 

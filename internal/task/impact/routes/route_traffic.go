@@ -118,7 +118,7 @@ type affectedRoutes struct {
 // checkClusters reports a route with unchanged shares if a change in its clusters has an effect that the clusters' own
 // shares do not show: it selects a subset, or one of its clusters was added or removed.
 func (c *chainComparison) checkClusters(was, now node) error {
-	if c.AssignmentsOnly {
+	if !c.ComparesAll() {
 		return nil
 	}
 

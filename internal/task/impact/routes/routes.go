@@ -126,7 +126,10 @@ func (c *Comparer) reroutedEffect() diff.Effect {
 // Chains that share their routes skip a virtual host for which the first added nothing. A check that depends on more of the
 // listener than its HTTP filters, or that changes an earlier result, must therefore count in activity.
 func (c *chainComparison) compare(was, now node) error {
-	if now.Node != nil && now.Flow != nil && !c.AssignmentsOnly {
+	if !c.concerns(was, now) {
+		return nil
+	}
+	if now.Node != nil && now.Flow != nil && c.ComparesAll() {
 		c.ComparedFlows[now.Flow.ID()] = true
 	}
 
@@ -337,7 +340,8 @@ func ignoreName(r *result.Result) {
 func (c *Comparer) changesOf(kind diff.Kind, found []protodiff.Difference, was, now side.Place) (changes []diff.Change) {
 	for _, d := range found {
 		selecting := slices.IndexFunc(d.Fields, fieldclass.Selects)
-		if c.AssignmentsOnly && selecting < 0 {
+		isLeftOut := c.AssignmentsOnly || c.Name != "" && kind == result.KindListener
+		if isLeftOut && selecting < 0 {
 			continue
 		}
 		change := measure.ChangeOf(c.Comparison, kind, &d, was, now)

@@ -57,7 +57,7 @@ func (c *Comparer) comparedListeners(p match.ProxyPair) (before, after []*listen
 			isKnownAbsent := areAllAbsent && l.message != nil && !l.isStatic()
 			if l.isComparableWith(others) || isKnownAbsent {
 				kept = append(kept, l)
-			} else if !c.AssignmentsOnly {
+			} else if !c.AssignmentsOnly && c.concernsListener(l) {
 				skipped = append(skipped, l.name)
 			}
 		}
