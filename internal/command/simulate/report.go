@@ -118,24 +118,17 @@ func violationNotes(outcome *scenario.Outcome) (notes []string) {
 	if outcome.Undecided != nil {
 		notes = append(notes, "undecided: "+outcome.Undecided.Error())
 	}
-	for _, v := range outcome.Warnings {
-		notes = append(notes, "warning: "+v.String())
-	}
 	return notes
 }
 
 // reportViolations prints false assertions and overloads.
 func reportViolations(env *console.Process, outcome *scenario.Outcome) {
-	report := func(label string, list []scenario.Violation) {
-		for _, v := range list {
-			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.String()))
-			for _, line := range v.Details {
-				fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
-			}
+	for _, v := range outcome.Violations {
+		fmt.Fprintf(env.Stderr, "edsctl: %s\n", escape.Line(v.String()))
+		for _, line := range v.Details {
+			fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
 		}
 	}
-	report("warning", outcome.Warnings)
-	report("edsctl", outcome.Violations)
 }
 
 func (r *simulateRun) warnOfUnmatched(outcome *scenario.Outcome) {

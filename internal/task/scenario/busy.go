@@ -8,7 +8,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// busyViolations returns the assertions and capacity checks that pass for idle hosts and fail under load.
+// busyViolations returns the assertions and capacity checks that pass for idle hosts and fail under load. It adds those
+// assertions to the contexts.
 func (o *Outcome) busyViolations(ctx context.Context, subjects []Subject) ([]Violation, error) {
 	assertions := o.plan.Assertions
 	if len(assertions) == 0 && o.plan.Capacity == 0 {
@@ -44,6 +45,7 @@ func (o *Outcome) busyViolations(ctx context.Context, subjects []Subject) ([]Vio
 			// An expression may fail to evaluate only under load, which must not change the exit code.
 			if found, err := falseAssertions(scope, assertions[j:j+1], busy); idle.Holds && err == nil {
 				out = append(out, found...)
+				o.contexts[i].FalseAssertions = append(o.contexts[i].FalseAssertions, assertionsOf(found)...)
 			}
 		}
 	}

@@ -47,9 +47,13 @@ func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContex
 	if err != nil {
 		return nil, err
 	}
-	c.FalseAssertions = grouping.Map(violations, func(v Violation) string { return v.assertion })
+	c.FalseAssertions = assertionsOf(violations)
 
 	return append(onRoute(c.route, violations...), p.checkLimits(r, c)...), nil
+}
+
+func assertionsOf(violations []Violation) []string {
+	return grouping.Map(violations, func(v Violation) string { return v.assertion })
 }
 
 // checkLimits is check without the assertions.
@@ -57,7 +61,7 @@ func (p *Plan) checkLimits(r *simulate.Result, c *ResultContext) (violations []V
 	if p.Capacity > 0 {
 		violations = onRoute(c.limitedRoute, overloadViolations(cmp.Or(c.usual, r))...)
 	}
-	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 {
+	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 && !c.isSpare {
 		c.ExceedsMaxFailed = true
 		c.ExceedsAsSimulated = asSimulated
 		message := fmt.Sprintf("more than %s of requests fail%s", phrase.ExactPercent(*p.MaxFailed), orDropped(r))

@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// judge sets Violations, Warnings, Failure, Undecided and Unmatched.
+// judge sets Violations, Failure, Undecided and Unmatched.
 func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	o.noteCheckedMode(subjects) // first, because assertions may read the notes
 
@@ -38,27 +38,32 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 		}
 	}
 
-	warnings, err := o.busyViolations(ctx, subjects)
+	underLoad, err := o.busyViolations(ctx, subjects)
 	if err != nil {
 		return recheckError{err}
 	}
-	o.Warnings = warnings
+	o.Violations = append(o.Violations, underLoad...)
+	o.noteSpares()
+
 	o.Failure = o.firstFailure()
 	if o.Failure != "" {
 		o.Undecided = nil
-	} else if o.Undecided == nil {
-		o.Unmatched = o.unmatchedIn(scope)
-		o.notePartialFailures(subjects)
-		o.noteOtherArrivals(subjects)
-		o.confirmAssertions()
 	}
-	return nil
+	if o.Failure != "" || o.Undecided != nil {
+		return nil
+	}
+
+	o.Unmatched = o.unmatchedIn(scope)
+	o.notePartialFailures(subjects)
+	o.noteOtherArrivals(subjects)
+	o.confirmAssertions()
+	return o.checkTraced(subjects)
 }
 
 // confirmAssertions sets ResultContext.AssertionsHold in a run that passes.
 func (o *Outcome) confirmAssertions() {
 	isUnmatched := func(a *assertion.Assertion) bool { return len(o.Unmatched[a]) > 0 }
-	if len(o.Warnings) > 0 || slices.ContainsFunc(o.plan.Assertions, isUnmatched) {
+	if slices.ContainsFunc(o.plan.Assertions, isUnmatched) {
 		return
 	}
 	for i, r := range o.Results {

@@ -45,8 +45,7 @@ type Outcome struct {
 	NotSwept []*simulate.Result
 
 	Violations []Violation
-	Warnings   []Violation // they occur only under load, and do not fail the run
-	Failure    string      // names the first rejection or violation; empty if the run passes
+	Failure    string // names the first rejection or violation; empty if the run passes
 	// Undecided is set if the run has no Failure, and still does not pass.
 	Undecided *WeightingError
 	// Unmatched has the warnings of a run that passes, about assertions that may hold only because they found no endpoint.
@@ -63,6 +62,10 @@ type Outcome struct {
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	if err := checkTables(subjects); err != nil {
 		return nil, err
+	}
+
+	if p.MaxFailed != nil {
+		subjects = withSpares(subjects)
 	}
 
 	out, err := p.run(ctx, subjects)

@@ -104,7 +104,8 @@ func TestPlanErrors(t *testing.T) {
 		{"capacity of one subject", Plan{Capacity: 1}, []Subject{untraced, plain}, ""},
 		{"capacity of a rejected subject", Plan{Capacity: 1}, []Subject{rejected}, ""},
 		{"limit on nothing", limit, []Subject{untraced, unused}, "--max-failed: no request"},
-		{"limit on one subject", limit, []Subject{untraced, plain}, ""},
+		{"limit on one subject", limit, []Subject{untraced, plain}, "--max-failed: no request of"},
+		{"limit beside a subject that the client does not use", limit, []Subject{unused, plain}, ""},
 	} {
 		if _, err := tt.plan.Run(t.Context(), tt.subjects); (err == nil) != (tt.want == "") || !strings.Contains(fmt.Sprint(err), tt.want) {
 			t.Errorf("%s: got the error %v, want %q", tt.name, err, tt.want)

@@ -37,6 +37,7 @@ type Subject struct {
 	SimulatorFor func(route.Arrival) Simulator
 
 	followed route.Arrival
+	isSpare  bool // see withSpares
 	// usual is the result that the capacity is about, if that of another route is shown.
 	usual *simulate.Result
 }

@@ -35,6 +35,8 @@ func (a *answer) detailBlocks(label string, verbose bool) (page layout.Blocks) {
 	showsZoneMode := r.Fleet == nil || verbose
 	if isZoneAware && showsZoneMode {
 		f.add("zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), r.ZoneAware.Reason)
+	} else if isZoneAware {
+		f.addInactiveZones(r.Fleet)
 	}
 	if r.Subset != nil {
 		f.add("subset: %s", subsetWords(r.Subset))
@@ -204,4 +206,17 @@ func percents(p simulate.Percents) string {
 		return fmt.Sprintf("%d%%", p.Healthy)
 	}
 	return fmt.Sprintf("%d%% + %d%% degraded", p.Healthy, p.Degraded)
+}
+
+// addInactiveZones says why callers that are set up to route by zone do not.
+func (f *detailLines) addInactiveZones(fleet *simulate.Fleet) {
+	var inactive []simulate.ZoneAware
+	for _, c := range fleet.Callers {
+		if !slices.Contains([]string{"", "off", "direct", "residual"}, c.ZoneAware.Mode) || strings.HasPrefix(c.ZoneAware.Reason, "not used") {
+			inactive = append(inactive, c.ZoneAware)
+		}
+	}
+	for _, z := range grouping.Distinct(inactive) {
+		f.add("zone-aware routing (%s): %s", zoneModeWords(z.Mode), z.Reason)
+	}
 }
