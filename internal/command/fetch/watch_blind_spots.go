@@ -1,20 +1,25 @@
 package fetch
 
 import (
+	"fmt"
 	"io"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/engine/expression"
 	"github.com/edsctl/edsctl/internal/task/monitor"
 )
 
-// blindSpotWarnings says, once for each kind, that the figures of a watch leave something out.
+// blindSpotWarnings says, once for each kind, that the figures of a watch leave something out. It refuses to wait for a
+// share that leaves out the requests to subsets.
 type blindSpotWarnings struct {
 	stderr   io.Writer
 	watcher  *monitor.Watcher
 	relevant []monitor.BlindSpot // to the condition of --until
 	printed  []monitor.BlindSpot
+	refusal  error
 }
 
 // blindSpotsOf returns the blind spots that can make a condition hold too early.
@@ -33,11 +38,11 @@ func (b *blindSpotWarnings) checkEvent(ev monitor.Event) {
 	if ev.Change == nil {
 		return
 	}
-	if ev.Change.HasSubsets && ev.Change.Unavailable > 0 { // the event shows that share
-		b.print(monitor.Subsets, ev.Name)
-	}
 	if len(b.relevant) > 0 && b.watcher.Awaits(ev.Change.Assignment) {
 		b.check(ev.Name)
+	}
+	if ev.Change.HasSubsets && ev.Change.Unavailable > 0 && b.refusal == nil { // the event shows that share
+		b.print(monitor.Subsets, ev.Name)
 	}
 }
 
@@ -50,7 +55,12 @@ func (b *blindSpotWarnings) checkEnd() {
 
 func (b *blindSpotWarnings) check(name string) {
 	for _, spot := range b.watcher.BlindSpots(name) {
-		if slices.Contains(b.relevant, spot) {
+		switch {
+		case !slices.Contains(b.relevant, spot):
+		case spot == monitor.Subsets:
+			err := fmt.Errorf("--until: a cluster of %q has subsets, so the shares depend on the routes, which watch does not follow", name)
+			b.refusal = exit.UsageError(hint.With(err, `wait for count or healthy instead, as in 'healthy("HOST") == 0', or name other clusters`))
+		default:
 			b.print(spot, name)
 		}
 	}

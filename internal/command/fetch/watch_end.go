@@ -25,6 +25,9 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 		unmet = cmp.Or(out.unusableTarget, out.watcher.Unmet())
 		out.blindSpots.checkEnd()
 	}
+	if out.blindSpots.refusal != nil {
+		return out.blindSpots.refusal
+	}
 
 	hasTimedOut := errors.Is(cause, errWatchTimeout)
 	missing := out.missingNames()

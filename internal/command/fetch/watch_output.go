@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -147,7 +148,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 	o.blindSpots.checkEvent(ev)
 	cause, hints := o.explainSilence(ev.Causes)
 	line.Text += cause
-	o.err = eventview.Watch(o.stdout, o.format, line, o.options)
+	o.err = cmp.Or(eventview.Watch(o.stdout, o.format, line, o.options), o.blindSpots.refusal)
 	o.say.Hints(append(hints, o.serverHints(ev.Code)...)...)
 }
 
