@@ -24,6 +24,7 @@ func (r *round) declare(res *eds.Resource) {
 	asked, _ := subscription.OfCluster(res.Cluster.Message)
 	name := cmp.Or(res.Assignment.GetClusterName(), asked.Name)
 	r.declared[name] = append(r.declared[name], res.Cluster)
+	r.needsCDS[name] = r.needsCDS[name] || !isKnownToProxy(res)
 }
 
 func declaresCluster(res *eds.Resource) bool {
@@ -95,6 +96,7 @@ func (r *round) placeClusters(clusters map[string]servedAssignment) {
 func (r *round) reportClusters(next map[string]servedAssignment) map[string]*clusterv3.Cluster {
 	clusters := map[string]*clusterv3.Cluster{}
 	for name, a := range next {
+		r.reportSharers(name, a)
 		if a.Message != nil {
 			if unused := r.declared[name]; a.Cluster == nil && len(unused) > 0 {
 				r.keep(unused[0].File, fmt.Sprintf("cluster %q could not be paired with %s, so a default cluster is served", unused[0].Message.GetName(), a.file))

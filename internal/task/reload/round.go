@@ -32,6 +32,7 @@ type round struct {
 	clusters map[string]string         // what is served with a cluster, and from where, by its name
 	unpaired map[string][]*eds.Cluster // clusters without an assignment, by the name that they ask for
 	declared map[string][]*eds.Cluster // all EDS clusters, by the name of their assignment
+	needsCDS map[string]bool           // by the same names: proxies may have to be sent one of those clusters
 	next     map[string]servedAssignment
 	fed      map[string]bool     // files of which something new is served
 	kept     map[string]keptBack // by assignment or file
@@ -55,7 +56,7 @@ type offer struct {
 func newRound(s *Source) *round {
 	return &round{
 		source: s, clusters: map[string]string{}, next: map[string]servedAssignment{}, fed: map[string]bool{},
-		kept: map[string]keptBack{}, broken: map[string]bool{},
+		kept: map[string]keptBack{}, broken: map[string]bool{}, needsCDS: map[string]bool{},
 		owners: map[string]string{}, named: map[string]bool{}, infos: map[string]fs.FileInfo{}, unpaired: map[string][]*eds.Cluster{},
 		declared: map[string][]*eds.Cluster{}, texts: map[string][]byte{}, copies: map[string][]namedCopy{},
 		isStarting: s.config.Written != nil && s.config.Now().Sub(s.startedAt) < holdTime,
@@ -118,7 +119,7 @@ func (r *round) withCluster(res *eds.Resource, file string) servedAssignment {
 	old := r.source.good[res.Assignment.GetClusterName()]
 	cluster := res.Cluster
 	if slices.ContainsFunc(res.Problems, func(p diag.Problem) bool { return p.Rule == "cluster-ambiguous" }) {
-		cluster = chooseCluster(r.unpaired[res.Name], old.clusterFile)
+		cluster = chooseCluster(versionsOfOne(r.unpaired[res.Name], old.Cluster.GetName()), old.clusterFile)
 	}
 	if old.clusterFile != file && r.broken[old.clusterFile] {
 		a.Cluster, a.clusterFile = old.Cluster, old.clusterFile
@@ -285,7 +286,7 @@ func (r *round) old(name, file string) bool {
 func (r *round) place(name, file string, a servedAssignment) (why string) {
 	if other, ok := r.next[name]; ok {
 		if other.ClusterName() != a.ClusterName() && proto.Equal(other.Message, a.Message) {
-			return fmt.Sprintf("cluster %q shares it with %q, and only one cluster per assignment is served", a.ClusterName(), other.ClusterName())
+			return fmt.Sprintf("cluster %q shares it with %q, and %s", a.ClusterName(), other.ClusterName(), oneClusterEach)
 		}
 		return "the name is already served from " + other.file
 	}

@@ -182,6 +182,11 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 			return State{}, err
 		}
 	}
+	if !s.started && !s.config.Force {
+		if err := round.checkSharing(); err != nil {
+			return State{}, err
+		}
+	}
 	if missing != nil {
 		round.hidden(files, missing)
 	}
