@@ -48,6 +48,7 @@ type diagnosis struct {
 	examined    map[string]bool // the names of the clusters and assignments that the question leads to
 	inQuestion  []*eds.Resource // the clusters that it leads to
 	filters     map[string]bool // the names of those that requests pass and that may answer them
+	passed      passedChains
 	path        requestPath
 	selected    bool // a host matches Endpoints
 	lacksSecret bool // a cluster in the question needs a secret that has not arrived
@@ -92,6 +93,7 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 	d := &diagnosis{
 		Question: q, Report: &Report{Causes: []*Cause{}, Unchecked: []Gap{}, Notes: diag.Notes{}}, inv: inv,
 		proxies: map[string]*proxy{}, causes: map[causeKey]*Cause{}, examined: map[string]bool{}, filters: map[string]bool{},
+		passed: passedChains{},
 	}
 	d.resolveName()
 	inputErr = d.adoptStats(inputErr)

@@ -97,9 +97,11 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	stopsCalls := plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject
 	isAdviceOnFile := effect == diag.None && !running
 	switch {
-	case d.isMissedByWalk(f):
+	case d.isMissedByWalk(f), d.stopsAtFilter(f):
 		return Failing
 	case plays(f.Rule, simulated), plays(f.Rule, unrendered), plays(f.Rule, foundByWalk) && effect < diag.Reject:
+		return ""
+	case f.Rule == admindump.ClusterNotHeld: // the state of the proxy gives that cause
 		return ""
 	case plays(f.Rule, lacksNode) && d.nodeComesFromFlags():
 		return ""
@@ -107,7 +109,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return "" // that cause also says what becomes of the requests
 	case stopsCalls && len(d.proxies) > 0 && !running: // the client may have an earlier version
 		return NotApplied
-	case stopsCalls, plays(f.Rule, stopsRequests):
+	case stopsCalls, f.FailsRequests && (d.meetsQuestion(f) || d.namesQuestion(f)):
 		return Failing
 	case plays(f.Rule, notServed) && !running && d.find("", admindump.OfCluster, f.Resource, clusterMissing) == nil:
 		return Failing

@@ -107,7 +107,7 @@ func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]
 	routes := d.newLoggedRoutes(clusters, asked)
 
 	byDestination := map[string][]loggedRequests{}
-	var unattributed []loggedRequests
+	var unattributed, doubtful []loggedRequests
 	for _, r := range all {
 		if r.cluster == "" && clusters[r.Extra] != nil && !r.isFailedProbe() {
 			r.cluster = r.Extra
@@ -141,15 +141,40 @@ func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]
 			byDestination[r.destination()] = append(byDestination[r.destination()], r)
 		} else if needsCluster {
 			unattributed = append(unattributed, r)
+			if routes.mayBeInQuestion(r, candidates, owners[r.Host]) {
+				doubtful = append(doubtful, r)
+			}
 		}
 	}
 
+	d.addDoubtfulFailures(doubtful, byDestination, clusters)
 	if len(unattributed) > 0 {
 		d.gapForUnattributed(unattributed)
 	} else if len(byDestination) == 0 {
 		d.note("no-logged-request", "the access log has no request that the question is about")
 	}
 	return byDestination
+}
+
+// addDoubtfulFailures adds possible causes for the requests that may be those of the question, unless its own are answered.
+func (d *diagnosis) addDoubtfulFailures(doubtful []loggedRequests, own map[string][]loggedRequests, clusters map[string]*workspace.Assignment) {
+	for _, requests := range own {
+		if slices.ContainsFunc(requests, loggedRequests.succeeded) {
+			return
+		}
+	}
+	isAnsweredByHost := func(r loggedRequests) bool { return r.succeeded() && r.Host != "" } // which other clusters have too
+	if len(doubtful) == 0 || slices.ContainsFunc(doubtful, isAnsweredByHost) {
+		return
+	}
+
+	for _, c := range d.judgeLog(doubtful, clusters, 0) {
+		if c.Effect != Warning {
+			c.Effect = Possible
+			c.Message += "; the log does not show which cluster they were for"
+			d.add(c)
+		}
+	}
 }
 
 func (d *diagnosis) gapForUnattributed(requests []loggedRequests) {

@@ -1,10 +1,14 @@
 package diagnose
 
 import (
+	"slices"
+
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // loggedRoutes finds the clusters of the logged requests whose host does not show one, by their virtual hosts.
@@ -12,6 +16,7 @@ type loggedRoutes struct {
 	authorities *route.Authorities
 	clusters    map[string]*workspace.Assignment
 	isAsked     func(cluster string) bool
+	hidesHosts  bool // a cluster of the question may have addresses that the input does not list
 }
 
 func (d *diagnosis) newLoggedRoutes(clusters map[string]*workspace.Assignment, asked map[string]bool) *loggedRoutes {
@@ -24,7 +29,8 @@ func (d *diagnosis) newLoggedRoutes(clusters map[string]*workspace.Assignment, a
 		chains = append(chains, p.Chains()...)
 	}
 	isAsked := func(cluster string) bool { return asked[cluster] || d.named[cluster] }
-	return &loggedRoutes{route.IndexAuthorities(chains), clusters, isAsked}
+	hidesHosts := slices.ContainsFunc(d.inQuestion, func(r *eds.Resource) bool { return r.Kind() != eds.KindAssignment || selector.UsesDNS(r) })
+	return &loggedRoutes{route.IndexAuthorities(chains), clusters, isAsked, hidesHosts}
 }
 
 // candidates returns the clusters to which some requests may have gone, or nil if they are unknown or there may be none.
@@ -46,6 +52,23 @@ func (l *loggedRoutes) sole(candidates []string) string {
 func (l *loggedRoutes) isInQuestion(cluster string) bool {
 	members := l.membersOf(cluster)
 	return l.isAsked(cluster) || len(members) > 0 && every(members, l.isAsked)
+}
+
+// mayBeInQuestion is false if requests took no route, went to another cluster's host, or have an authority that leads elsewhere.
+// owners are the clusters that list their host.
+func (l *loggedRoutes) mayBeInQuestion(r loggedRequests, candidates, owners []string) bool {
+	mayLeadThere := func(cluster string) bool {
+		return l.isAsked(cluster) || slices.ContainsFunc(l.membersOf(cluster), l.isAsked)
+	}
+	switch {
+	case r.tookNoRoute(), r.NoHost && r.flag == "":
+		return false
+	case candidates != nil && !slices.ContainsFunc(candidates, mayLeadThere):
+		return false
+	case len(owners) > 0:
+		return slices.ContainsFunc(owners, l.isAsked)
+	}
+	return r.Host == "" || l.hidesHosts
 }
 
 // membersOf returns none unless the cluster is an aggregate.

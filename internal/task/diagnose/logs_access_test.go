@@ -205,7 +205,10 @@ func TestLoggedRequestsToSharedHosts(t *testing.T) {
 			name: "both clusters are asked about", files: shared, endpoint: "192.0.2.1",
 			causes: []string{"requests_fail response-flag shop | 9 of 9", "share even-share api", "share even-share web"},
 		},
-		{name: "only one is", files: shared, cluster: "web", gaps: []string{"9 logged requests whose cluster is not known"}},
+		{
+			name: "only one is", files: shared, cluster: "web",
+			causes: []string{"possible response-flag shop | 9 of 9"}, gaps: []string{"9 logged requests whose cluster is not known"},
+		},
 		{name: "the virtual host has only one", files: toWeb(web, api).withLog(failures), cluster: "web", causes: []string{"requests_fail response-flag web"}},
 	})
 }

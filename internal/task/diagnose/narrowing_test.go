@@ -117,6 +117,7 @@ func TestLoggedRequestsWithoutAKnownHost(t *testing.T) {
 	const fromRDS = "rds: {route_config_name: other, config_source: {ads: {}}}"
 	const direct = "{match: {prefix: /old}, direct_response: {status: 503}}"
 	const byHeader = "{match: {prefix: /x}, route: {cluster_header: x-cluster}}"
+	const possible = "possible shop: 20 of 20" // beside the gap
 	web := routeTo("/", "web")
 	hostless, unresolved := endedAt("-", 20, "503 UH"), endedAt("198.51.100.1:80", 20, "503 UF")
 
@@ -130,21 +131,21 @@ func TestLoggedRequestsWithoutAKnownHost(t *testing.T) {
 		{"among its requests", shop(web), endedAt("-", 5, "503 UH") + sentTo(1, 2000, ""), "web", "web: 5 of 2005"},
 		{"an unknown host", shop(web), unresolved, "web", "web: 20 of 20"},
 		{"another cluster", shop(web), hostless, "api", ""},
-		{"two clusters", shop(routeTo("/a", "api"), web), hostless, "web", ""},
+		{"two clusters", shop(routeTo("/a", "api"), web), hostless, "web", possible},
 		{"an aggregate", shop(routeTo("/", "both")), hostless, "both", "shop: 20 of 20"},
-		{"one of its members", shop(routeTo("/", "both")), hostless, "web", ""},
+		{"one of its members", shop(routeTo("/", "both")), hostless, "web", possible},
 		{"no route", shop(routeTo("/a", "web")), endedAt("-", 20, "404 NR"), "web", ""},
 		{"a protocol error", shop(web), endedAt("-", 20, "400 DPE"), "web", ""},
 		{"a direct response", shop(direct, web), endedAt("-", 20, "503 -"), "web", ""},
 		{"a flag beside a direct response", shop(direct, web), hostless, "web", "web: 20 of 20"},
-		{"cluster_header", shop(byHeader, web), hostless, "web", ""},
+		{"cluster_header", shop(byHeader, web), hostless, "web", possible},
 		{"cluster_header elsewhere", serving(virtualHost("shop", web), virtualHost("blog", byHeader)), hostless, "web", "web: 20 of 20"},
-		{"missing RDS", bootstrap(listener("in", 80, routes(web))+", "+listener("other", 81, fromRDS), clusters...), hostless, "web", ""},
-		{"missing LDS", shop(web).plus("dynamic_resources: {lds_config: {ads: {}}}"), hostless, "web", ""},
+		{"missing RDS", bootstrap(listener("in", 80, routes(web))+", "+listener("other", 81, fromRDS), clusters...), hostless, "web", possible},
+		{"missing LDS", shop(web).plus("dynamic_resources: {lds_config: {ads: {}}}"), hostless, "web", possible},
 		{"a rewritten authority", rewriting("host_rewrite_literal: shop", "blog"), unresolved, "web", "web: 20 of 20"},
 		{"it matches a catch-all", rewriting("host_rewrite_literal: shop", "*"), unresolved, "api", ""},
 		{"another authority is written", rewriting("host_rewrite_literal: other", "*"), unresolved, "api", "api: 20 of 20"},
-		{"a header may have written it", rewriting("host_rewrite_header: x-host", "*"), hostless, "api", ""},
+		{"a header may have written it", rewriting("host_rewrite_header: x-host", "*"), hostless, "api", possible},
 		{"a host may have written it", rewriting("auto_host_rewrite: true", "*"), unresolved, "api", ""},
 		{"no host has written it", rewriting("auto_host_rewrite: true", "*"), hostless, "api", "api: 20 of 20"},
 	} {
@@ -155,6 +156,9 @@ func TestLoggedRequestsWithoutAKnownHost(t *testing.T) {
 
 			var got string
 			for _, c := range report.Causes {
+				if c.Effect == diagnose.Possible {
+					got += "possible "
+				}
 				if strings.Contains(c.Message, "logged request") {
 					got += c.Subject + ": " + c.Message
 				}
@@ -166,7 +170,7 @@ func TestLoggedRequestsWithoutAKnownHost(t *testing.T) {
 			hasGap := slices.ContainsFunc(report.Unchecked, func(g diagnose.Gap) bool {
 				return strings.HasPrefix(g.What, "20 logged requests whose cluster is not known, of which 20 failed")
 			})
-			if hasGap != (tt.want == "") {
+			if hasGap != (tt.want == "" || tt.want == possible) {
 				t.Errorf("got the gaps %q", report.Unchecked)
 			}
 		})

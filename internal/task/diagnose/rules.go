@@ -11,7 +11,6 @@ const (
 	simulated                          // the simulation and the state of the proxy show what comes of it
 	foundByWalk                        // following the routes finds it too, unless the configuration is rejected for it
 	unknownCluster                     // a route names a cluster that is not defined
-	stopsRequests                      // although the configuration is accepted
 	stopsGRPCCalls                     // if gRPC rejects it
 	notServed                          // a control plane does not send a resource that its others refer to
 	losesUpdate                        // the proxy accepts an update, but does not apply it
@@ -60,7 +59,6 @@ var ruleRoles = map[string]role{
 	"node-id-missing":       lacksNode,
 	"route-cluster-unknown": unknownCluster | foundByWalk,
 	"resource-not-received": notServed,
-	"circuit-breaker-zero":  stopsRequests,
 	"grpc-listener-filters": stopsGRPCCalls,
 	"grpc-routing-invalid":  stopsGRPCCalls | coversSeveral,
 

@@ -87,6 +87,10 @@ func (d *diagnosis) followTraffic() error {
 	w.servedSubsets = examinedSubsets{}
 	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
 
+	if err := w.checkTables(inv.Assignments); err != nil {
+		return err
+	}
+
 	follow := w.followRoutes
 	if d.Request != nil {
 		follow = w.followRequest
@@ -166,7 +170,7 @@ func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin
 	case !w.asksAbout(t.Cluster, r):
 		w.reached[r] = true
 		return nil
-	case !w.narrowed() && w.plainlyHealthy(r) && !mayHaveIneffectiveSettings(t, r, o.Clusters): // most clusters of a large proxy
+	case !w.needsSimulation(t, r, o.Clusters): // most clusters of a large proxy
 		w.visit(&part{ClusterShare: simulate.ClusterShare{Name: t.Cluster, Share: 1}, origin: from, resource: r})
 		return nil
 	}
@@ -178,6 +182,32 @@ func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin
 		w.servedSubsets.add(subset)
 	}
 	return w.examineSplit(&simulate.Split{Name: t.Cluster, Targets: []simulate.Target{t}}, o, from)
+}
+
+func (w *walk) needsSimulation(t simulate.Target, r *eds.Resource, clusters simulate.ClusterSet) bool {
+	return w.narrowed() || !w.plainlyHealthy(r) || mayHaveIneffectiveSettings(t, r, clusters)
+}
+
+// checkTables refuses clusters whose hash tables exceed the budget, before the first is built. A request reaches only a few.
+func (w *walk) checkTables(all []workspace.Assignment) error {
+	if w.Request != nil {
+		return nil
+	}
+
+	var entries int64
+	for i := range all {
+		a := &all[i]
+		t := simulate.Target{Cluster: a.ClusterName()}
+		if !w.asksAbout(t.Cluster, a.Resource) || !w.needsSimulation(t, a.Resource, a.Deployment) {
+			continue
+		}
+
+		entries += simulate.TableCost(a.Resource, w.Client, w.options(a.SimulationOptions(nil)))
+		if err := w.budget.Check(entries); err != nil {
+			return fmt.Errorf("%s: %w", t.Cluster, err)
+		}
+	}
+	return nil
 }
 
 // plainlyHealthy reports whether every request to a cluster gets a healthy host, so that it need not be simulated.

@@ -6,6 +6,8 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	extprocv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ext_proc/v3"
+	ratelimitv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ratelimit/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
@@ -50,6 +52,10 @@ type chainFilter struct {
 // passFilters records the filters that the requests of a split pass, and the clusters that those call.
 func (w *walk) passFilters(p *workspace.Proxy, split *simulate.Split, found *calls) {
 	chain := p.ChainOf(split)
+	if chain != nil && w.asksAboutRoute(split) {
+		w.passed.add(chain, p.Deployment)
+	}
+
 	ofEnvoy := chain != nil && chain.Filters != nil && w.Client == diag.Envoy
 	if ofEnvoy && route.AnswersNothing(chain.HTTP) && w.asksAboutRoute(split) {
 		w.add(Cause{
@@ -94,6 +100,15 @@ func callsOf(chain *deployment.Chain, filter string, config proto.Message) []cal
 	if len(clusters) == 0 {
 		return nil
 	}
+	if limiter, ok := config.(*ratelimitv3.RateLimit); ok {
+		if !mayBeCalled(chain, filter) {
+			return nil
+		}
+		if denied := limiter.GetFailureModeDenyPercent(); denied != nil && denied.GetDefaultValue().GetNumerator() == 0 {
+			effect = Warning
+		}
+	}
+
 	if others := overridingClusters(chain.Config, filter); len(others) > 0 {
 		clusters = append(clusters, others...)
 		if effect == Failing {
@@ -105,6 +120,13 @@ func callsOf(chain *deployment.Chain, filter string, config proto.Message) []cal
 		out[i] = call{filter, cluster, chain, effect}
 	}
 	return out
+}
+
+// mayBeCalled is false for an HTTP filter that calls its service for no route.
+func mayBeCalled(chain *deployment.Chain, filter string) bool {
+	return slices.ContainsFunc(chain.HTTP.GetHttpFilters(), func(f *hcmv3.HttpFilter) bool {
+		return f.GetName() == filter && (f.GetDisabled() || clusterref.MakesCalls(f, chain.Config)) // a route may turn it on
+	})
 }
 
 // calledClusters returns the clusters of the gRPC and HTTP services in a configuration.

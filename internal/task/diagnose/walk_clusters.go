@@ -206,6 +206,7 @@ func (w *walk) explainEmpty(p *part) {
 		return
 	}
 
+	w.explainOverloadDrops(p)
 	c := p.cause(noHosts, effect, atCluster, fmt.Sprintf("cluster %q has no hosts, because its assignment lists none", p.Name),
 		"add endpoints; in Kubernetes, check that the Service's selector and port, and the labels of any subset, match ready pods",
 		append([]Evidence{p.place(nil, "hosts", "0")}, p.evidence()...)...)
