@@ -113,14 +113,9 @@ const (
 
 // mergeTree returns the tree that merging a commit into the revision gives, and its conflicts.
 func (t *Tree) mergeTree(ctx context.Context, branch string) (tree string, stages []stage, err error) {
-	gitDir, err := t.git(ctx, "rev-parse", "--absolute-git-dir")
-	if err != nil {
-		return "", nil, err
-	}
-
 	// Without a work tree and an index, the attributes of the branch cannot choose how it is merged.
 	empty := filepath.Join(t.scratch.dir, "empty")
-	bare := t.scratch.objects.withIndex(filepath.Join(empty, "index")).with("GIT_DIR="+gitDir, "GIT_WORK_TREE="+empty)
+	bare := t.scratch.objects.withIndex(filepath.Join(empty, "index")).with("GIT_DIR="+t.scratch.gitDir, "GIT_WORK_TREE="+empty)
 	bare.root = empty
 	out, err := bare.git(ctx, "merge-tree", "--write-tree", "-z", "--no-messages", t.id, branch)
 	if hasConflicts := exitCode(err) == 1 && out != ""; err != nil && !hasConflicts {

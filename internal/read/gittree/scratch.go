@@ -3,7 +3,6 @@ package gittree
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,13 +12,14 @@ import (
 // scratch is a temporary directory that takes the objects and the index which git would write to the repository.
 type scratch struct {
 	dir     string
+	gitDir  string // of the checkout
 	objects runner // it writes objects there, and still finds those of the repository
 	index   runner // it has its index there too
 	blobs   *blobReader
 }
 
 func (t *Tree) openScratch(ctx context.Context) error {
-	objects, err := t.git(ctx, "rev-parse", "--path-format=absolute", "--git-path", "objects")
+	paths, err := t.git(ctx, "rev-parse", "--path-format=absolute", "--git-dir", "--git-path", "objects")
 	if err != nil {
 		return err
 	}
@@ -28,7 +28,8 @@ func (t *Tree) openScratch(ctx context.Context) error {
 		return err
 	}
 
-	s := &scratch{dir: t.Abs(dir)} // git runs in other directories
+	gitDir, objects, _ := strings.Cut(paths, "\n")
+	s := &scratch{dir: t.Abs(dir), gitDir: gitDir}
 	t.scratch = s
 	s.objects = t.with("GIT_OBJECT_DIRECTORY=" + filepath.Join(s.dir, "objects"))
 	s.index = s.objects.withIndex(filepath.Join(s.dir, "index"))
@@ -71,17 +72,17 @@ func (s *scratch) writeTree(ctx context.Context, from string, edits ...indexEdit
 
 // commitCheckout commits the changed tracked files and some untracked ones, as the next commit of the branch would.
 func (t *Tree) commitCheckout(ctx context.Context, untracked []string) (string, error) {
-	changed := func(kinds string) ([]string, error) {
-		listing, err := t.git(ctx, "diff-index", "-z", "--name-only", "--no-renames", "--ignore-submodules=dirty", "--diff-filter="+kinds, "HEAD", "--")
-		return strings.FieldsFunc(listing, isNUL), err
-	}
-	deleted, err := changed("D")
+	listing, err := t.git(ctx, "diff-index", "-z", "--name-status", "--no-renames", "--ignore-submodules=dirty", "HEAD", "--")
 	if err != nil {
 		return "", err
 	}
-	written, err := changed("d")
-	if err != nil {
-		return "", err
+	var deleted, written []string
+	for change := range slices.Chunk(strings.FieldsFunc(listing, isNUL), 2) {
+		if status, name := change[0], change[1]; status == "D" { // a link may have taken the place of its directory
+			deleted = append(deleted, name)
+		} else {
+			written = append(written, name)
+		}
 	}
 
 	slices.Reverse(deleted) // git removes the last entry of its index fastest
@@ -92,18 +93,10 @@ func (t *Tree) commitCheckout(ctx context.Context, untracked []string) (string, 
 	}
 
 	args := []string{"commit-tree", tree, "--no-gpg-sign", "-m", "working tree", "-p", "HEAD"}
-	file, err := t.git(ctx, "rev-parse", "--path-format=absolute", "--git-path", "MERGE_HEAD")
-	if err != nil {
-		return "", err
-	}
-	parents, _ := os.ReadFile(file) // it exists only during a merge
+	parents, _ := os.ReadFile(filepath.Join(t.scratch.gitDir, "MERGE_HEAD")) // it exists only during a merge
 	for parent := range strings.FieldsSeq(string(parents)) {
 		args = append(args, "-p", parent)
 	}
-
-	var identity []string
-	for _, role := range []string{"AUTHOR", "COMMITTER"} {
-		identity = append(identity, fmt.Sprintf("GIT_%s_NAME=edsctl", role), fmt.Sprintf("GIT_%s_EMAIL=edsctl@localhost", role))
-	}
+	identity := []string{"GIT_AUTHOR_NAME=edsctl", "GIT_AUTHOR_EMAIL=", "GIT_COMMITTER_NAME=edsctl", "GIT_COMMITTER_EMAIL="}
 	return t.scratch.objects.with(identity...).git(ctx, args...)
 }
