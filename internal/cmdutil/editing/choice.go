@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -23,7 +24,7 @@ func FindScope(ctx context.Context, ws *workspace.Workspace, paths []string) (*r
 
 // explainChoice gives an error in the choice of files, assignments or routes its exit code.
 func explainChoice(err error) error {
-	if _, ok := errors.AsType[*rewrite.ChoiceError](err); ok {
+	if errors.As(err, new(*rewrite.ChoiceError)) || errors.As(err, new(*author.ForeignZoneError)) {
 		return exit.UsageError(err)
 	}
 	return err

@@ -118,6 +118,9 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 		}
 		at[dest] = g
 		if to.namesOnlyZone() {
+			if err := checkRegion(d.old, dest.Place); err != nil {
+				return err
+			}
 			d.pointToNamesake(dest.Place)
 		}
 		if len(part) == len(group.GetLbEndpoints()) {

@@ -1,6 +1,7 @@
 package author
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
 	"github.com/edsctl/edsctl/internal/base/cmdline"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -44,6 +46,21 @@ func destinationsOf(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref, 
 		}
 	}
 	return destinations
+}
+
+// ForeignZoneError says that a move would put a zone into a region that it does not seem to belong to.
+type ForeignZoneError struct{ Place phrase.Place }
+
+func (e *ForeignZoneError) Error() string {
+	return fmt.Sprintf("the zone %q seems to belong to another region than %s", e.Place.Zone, e.Place.Region)
+}
+
+func checkRegion(cla *endpointv3.ClusterLoadAssignment, place phrase.Place) error {
+	isElsewhere := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLocality().GetRegion() != place.Region }
+	if !hostlist.NamesOtherRegion(slices.DeleteFunc(slices.Clone(cla.GetEndpoints()), isElsewhere), place.Zone) {
+		return nil
+	}
+	return hint.With(&ForeignZoneError{place}, "give its region too, as in "+cmdline.Quote("region=REGION,zone="+place.Zone))
 }
 
 func placesInZone(cla *endpointv3.ClusterLoadAssignment, zone string) (places []phrase.Place) {

@@ -50,7 +50,12 @@ func Parse(data []byte) (*List, error) {
 	case h == nil:
 		return parsePlain(text)
 	}
-	return h.parseRows(text[h.end:])
+
+	list, err := h.parseRows(text[h.end:])
+	if err == nil {
+		unifySpellings(list.Hosts)
+	}
+	return list, err
 }
 
 // FillPort gives the port to the hosts that have none. If port is empty, such a host is an error.

@@ -1,11 +1,13 @@
 package hostlist
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
 )
@@ -43,10 +45,26 @@ func (p *Place) Set(key, value string) (known bool, err error) {
 	return true, nil
 }
 
-// Matches reports whether a group agrees with every field that was given.
+// unifySpellings gives names that differ only in their Unicode composition the spelling of the first.
+func unifySpellings(hosts []*Host) {
+	first := map[string]string{}
+	for _, h := range hosts {
+		for _, name := range []*string{h.Place.Region, h.Place.Zone, h.Place.SubZone} {
+			if name != nil {
+				composed := norm.NFC.String(*name)
+				first[composed] = cmp.Or(first[composed], *name)
+				*name = first[composed]
+			}
+		}
+	}
+}
+
+// Matches reports whether a group agrees with every field that was given, apart from its Unicode composition.
 func (p *Place) Matches(g *endpointv3.LocalityLbEndpoints) bool {
 	l := g.GetLocality()
-	same := func(want *string, got string) bool { return want == nil || *want == got }
+	same := func(want *string, got string) bool {
+		return want == nil || norm.NFC.String(*want) == norm.NFC.String(got)
+	}
 	sameLocality := same(p.Region, l.GetRegion()) && same(p.Zone, l.GetZone()) && same(p.SubZone, l.GetSubZone())
 	samePriority := p.Priority == nil || *p.Priority == g.GetPriority()
 	return sameLocality && samePriority

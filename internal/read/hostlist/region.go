@@ -30,12 +30,12 @@ func RegionOfZone(groups []*endpointv3.LocalityLbEndpoints, zone string, peer *c
 	return longest
 }
 
-// NamesOtherRegion reports whether a zone has the form of a peer that is named after its numbered region, but is named after
-// none of the peers' regions. That holds for eu-west-1a beside us-east-1a, but not for "edge", nor for rack-7 beside eastus-1.
+// NamesOtherRegion reports whether a zone has the form of a peer that is named after its numbered region, but contains the
+// name of none of the peers' regions. That holds for eu-west-1a beside us-east-1a, but not for "edge", nor for rack-7 beside eastus-1.
 func NamesOtherRegion(peers []*endpointv3.LocalityLbEndpoints, zone string) (isAlike bool) {
 	for _, peer := range peers {
 		l := peer.GetLocality()
-		if isNamedAfter(zone, l.GetRegion()) {
+		if zone == l.GetZone() || mentions(zone, l.GetRegion()) {
 			return false
 		}
 		isModel := isNamedAfter(l.GetZone(), l.GetRegion()) && strings.ContainsAny(l.GetRegion(), digits)
@@ -61,6 +61,12 @@ func isNamedAfter(zone, region string) bool {
 	rest, hasPrefix := strings.CutPrefix(zone, region)
 	splitsNumber := strings.TrimRight(region, digits) != region && strings.TrimLeft(rest, digits) != rest
 	return region != "" && hasPrefix && !splitsNumber
+}
+
+// mentions is isNamedAfter for any part of a zone, as in aws-us-east-1a.
+func mentions(zone, region string) bool {
+	at := strings.Index(zone, region)
+	return at >= 0 && isNamedAfter(zone[at:], region)
 }
 
 // numbersRegion is true for eastus2-1 and eastus. That names another region, unless known zones have that form, like us1-a in us.

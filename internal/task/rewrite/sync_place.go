@@ -151,6 +151,10 @@ func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEnd
 	if len(candidates) == 1 {
 		place = candidates[0]
 	}
+	if isAbroad(h.Place, p.groupsIn(regionOf(place))) {
+		err := h.Errorf("the zone %q of %s seems to belong to another region than %s", *h.Place.Zone, addressOf(h.Endpoint), regionOf(place))
+		return 0, hint.With(err, "give the list a region column")
+	}
 	group := hostfield.NewGroup(place.GetLocality(), place.GetPriority(), models...)
 
 	if h.LocalityWeight == nil {
