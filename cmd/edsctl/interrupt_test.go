@@ -12,7 +12,7 @@ import (
 // standard output and leaves the file that it would have written as it was.
 func TestInterrupt(t *testing.T) {
 	dir := t.TempDir()
-	report := filepath.Join(dir, "report.json")
+	report := filepath.Join(dir, "report")
 	if err := os.WriteFile(report, []byte("old"), 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -80,7 +82,6 @@ func TestNoteSaysWhyTheClusterIsUnknown(t *testing.T) {
 		{plain, onlyEDS, "web", ""},
 		{plain, onlyEDS, "", ""},
 		{plain, onlyEDS, "web -v", "refuses requests for clusters"},
-		{plain, onlyEDS, "web --with-clusters", "refuses requests for clusters"},
 		{weighted, onlyEDS, "web", "whether locality weights count"},
 		{weighted, onlyEDS, "", "whether locality weights count"},
 		{plain.plus("cds name: other, " + edsOverADS), ordinaryADS, "web", `none of the server's clusters uses "web"`},
@@ -95,6 +96,22 @@ func TestNoteSaysWhyTheClusterIsUnknown(t *testing.T) {
 	ignoresClusters, stop := serveStream(t, play([]step{{"eds", sotw(xds.AssignmentURL(xds.V3), "1", "1", plain.decoded(t)[0].Message)}}))
 	defer stop()
 	expectRun(t, 0, "raise --cluster-wait", "fetch", ignoresClusters, "web", shortWait)
+}
+
+func TestADumpNeedsItsClusters(t *testing.T) {
+	t.Parallel()
+	plain := assignmentOf("web", "192.0.2.1")
+	saved := filepath.Join(t.TempDir(), "saved.yaml")
+	expectRun(t, exit.OK, "", "fetch", shopResources(socketListener).atAddress(t, ordinaryADS), "web", "--with-clusters", "-o", saved)
+	before, _ := os.ReadFile(saved)
+
+	ignoresClusters, stop := serveStream(t, play([]step{{"eds", sotw(xds.AssignmentURL(xds.V3), "1", "1", plain.decoded(t)[0].Message)}}))
+	defer stop()
+	expectRun(t, exit.Unanswered, "raise --cluster-wait.*lacks the clusters", "fetch", ignoresClusters, "web", shortWait, "--with-clusters", "-o", saved)
+	expectRun(t, exit.Unanswered, "refuses requests for clusters.*leave out --with-clusters", "fetch", plain.atAddress(t, onlyEDS), "--with-clusters", "-o", saved)
+	if after, _ := os.ReadFile(saved); len(after) == 0 || string(after) != string(before) {
+		t.Errorf("the saved copy is now:\n%s", after)
+	}
 }
 
 func TestRefusalOfClustersIsSaidOnce(t *testing.T) {

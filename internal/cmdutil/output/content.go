@@ -7,6 +7,7 @@ import (
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -25,42 +26,38 @@ const (
 	Routes      Content = "Envoy listeners or routes" // outside a bootstrap
 	Dump        Content = "a config dump"
 	Enclosing   Content = "a document around Envoy configuration"
-	Unread      Content = "Envoy configuration that cannot be read" // because it is damaged, or of a type such as secrets
 	Schema      Content = "a schema"
-	Unrelated   Content = "something other than Envoy configuration"
+	Unrelated   Content = "something other than readable Envoy configuration"
 )
-
-func (c Content) isEnvoys() bool { return c != Blank && c != Schema && c != Unrelated }
 
 var (
 	blankText = regexp.MustCompile(`^\x{FEFF}?(\s|#.*|---|\{\s*\}|\[\s*\])*$`)
 	dumpStart = regexp.MustCompile(`^[{\s"]*configs[-":\s\[{]+@type[":\s]+type.googleapis.com/envoy.admin.`)
-	// firstKey captures the key with which a text begins, after any comments and lines of a template. A report that quotes
-	// configuration does not begin with one.
-	firstKey = regexp.MustCompile(`^\x{FEFF}?(?:[-\s\[{]|#.*\n|\{[{%#].*\n|<%.*\n)*["']?([@\w]+)["']?\s*[:{]`)
-
-	responseKey  = regexp.MustCompile(`^(resources|@type|cluster(_n|N)ame|version(_i|I)nfo|type(_u|U)rl)$`)
-	bootstrapKey = regexp.MustCompile(`^(admin|node)$`)
-	kustomizeKey = regexp.MustCompile(`(?m)^(kind|patches\w*|configMapGenerator):`) // such a file has "resources" too
-	envoyWord    = regexp.MustCompile(`type\.googleapis\.com/envoy\.|socket(_a|A)ddress`)
-	endpointWord = regexp.MustCompile(`lb_endpoints|lbEndpoints|ClusterLoadAssignment`)
-	proxyWord    = regexp.MustCompile(`(static|dynamic)(_r|R)esources|filter(_c|C)hains|virtual(_h|H)osts|load(_a|A)ssignment|eds(_c|C)luster`)
+	// responseStart matches a text whose first key, after any comments and lines of a template, is that of assignments.
+	responseStart = regexp.MustCompile(`^\x{FEFF}?([-\s\[{]|#.*\n|\{[{%#].*\n|<%.*\n)*["']?(resources|@type|cluster(_n|N)ame|version(_i|I)nfo|type(_u|U)rl)["']?\s*[:{]`)
+	endpointWord  = regexp.MustCompile(`lb_endpoints|lbEndpoints|ClusterLoadAssignment`)
+	// otherWord matches what a proxy has beside assignments, and a kustomization, which has "resources" too.
+	otherWord = regexp.MustCompile(`(static|dynamic)(_r|R)esources|filter(_c|C)hains|virtual(_h|H)osts|load(_a|A)ssignment|eds(_c|C)luster|(?m:^(kind|patches\w*|configMapGenerator):)`)
+	// nameField captures a literal cluster_name.
+	nameField = regexp.MustCompile(`(?m)^[^#\n]*\bcluster(?:_n|N)ame["']?: *["']?([\w./|:-]+)["',}\s]`)
 )
 
-// contentOf classifies a text. written says how to read one that does not show its format or shape.
-func contentOf(name string, data []byte, written eds.Options) Content {
+// contentOf classifies a text, and returns the names of its assignments and clusters. written says how to read one that does not
+// show its format or shape.
+func contentOf(name string, data []byte, written eds.Options) (Content, []string) {
 	switch {
 	case blankText.Match(data):
-		return Blank
+		return Blank, nil
 	case bytes.Contains(data, []byte(`"$id": "urn:edsctl:schema:`)):
-		return Schema
-	case dumpStart.Match(data):
-		return Dump
+		return Schema, nil
 	}
 
 	f := eds.NewLoader(eds.Options{ShareMetadata: true}).Load(name, data, false)
+	if dumpStart.Match(data) {
+		return Dump, namesIn(f)
+	}
 	if content := contentOfLoaded(f); content != Unrelated {
-		return content
+		return content, namesIn(f)
 	}
 
 	// A file with little in it is not evidently Envoy's. It counts if it can be read without any problem.
@@ -69,9 +66,27 @@ func contentOf(name string, data []byte, written eds.Options) Content {
 		return slices.ContainsFunc(slices.Concat(r.Problems, r.Around), func(p diag.Problem) bool { return !isHarmless(p.Rule) })
 	}
 	if content := contentOfLoaded(f); content != Unrelated && !slices.ContainsFunc(f.Resources, hasProblem) {
-		return content
+		return content, namesIn(f)
 	}
-	return contentOfUnread(data)
+
+	// Damage is a common reason to write assignments again.
+	if responseStart.Match(data) && endpointWord.Match(data) && !otherWord.Match(data) {
+		return Assignments, grouping.Distinct(grouping.Map(nameField.FindAllSubmatch(data, -1), func(m [][]byte) string { return string(m[1]) }))
+	}
+	return Unrelated, nil
+}
+
+func namesIn(f *eds.File) []string {
+	var names []string
+	for _, r := range f.Resources {
+		if r.Kind() == eds.KindAssignment {
+			names = append(names, r.Name)
+		}
+		if r.Cluster != nil {
+			names = append(names, r.ClusterName())
+		}
+	}
+	return slices.DeleteFunc(grouping.Distinct(names), func(name string) bool { return name == "" })
 }
 
 func isHarmless(rule string) bool {
@@ -104,20 +119,4 @@ func hasListeners(b *eds.Bootstrap) bool {
 func isRouting(c *eds.Config) bool {
 	_, isBootstrap := c.Message.(*bootstrapv3.Bootstrap)
 	return !isBootstrap
-}
-
-// contentOfUnread goes by the words of a text that cannot be loaded. Damage is a common reason to write assignments again.
-func contentOfUnread(data []byte) Content {
-	key := firstKey.FindSubmatch(data)
-	switch {
-	case key == nil, reportStart.Match(data):
-		return Unrelated
-	case proxyWord.Match(data):
-		return Unread
-	case responseKey.Match(key[1]) && endpointWord.Match(data) && !kustomizeKey.Match(data):
-		return Assignments
-	case (responseKey.Match(key[1]) || bootstrapKey.Match(key[1])) && envoyWord.Match(data):
-		return Unread
-	}
-	return Unrelated
 }

@@ -101,7 +101,7 @@ func StatInputs(env *console.Process, names []string) []fs.FileInfo {
 	return files
 }
 
-// Write writes the output or, with --dry-run, shows how the file would change.
+// Write writes the output or, with --dry-run, shows how the file would change. Call Lock first.
 func (o *FileOptions) Write(ctx context.Context, env *console.Process, format eds.Format, data []byte) error {
 	file := o.Path()
 	if file == "" && format != eds.Binary && ctx.Err() == nil {
@@ -111,7 +111,7 @@ func (o *FileOptions) Write(ctx context.Context, env *console.Process, format ed
 		return nil
 	}
 	if !o.DryRun || file == "" {
-		return WriteWhole(ctx, env, file, data)
+		return writeWholeLocked(ctx, env, file, data)
 	}
 	var old []byte
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {

@@ -3,6 +3,8 @@ package output
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
@@ -19,6 +21,30 @@ func LockFile(ctx context.Context, env *console.Process, name string, to checkou
 	}
 	env.Sweeper.Sweep(to.Path)
 	return unlock, nil
+}
+
+// lockTargets locks the existing files among the targets, in an order that every process shares. Only the removal of leftovers
+// needs that, so a file that cannot be locked is still written.
+func lockTargets(ctx context.Context, env *console.Process, targets []Target) (unlock func()) {
+	names := map[string]string{}
+	places := map[string]checkout.Destination{}
+	for _, t := range targets {
+		if to, err := Destination(env, t.File); err == nil && IsRegularFile(t.File) {
+			names[to.Path], places[to.Path] = t.File, to
+		}
+	}
+
+	var unlocks []func()
+	for _, path := range slices.Sorted(maps.Keys(places)) {
+		if unlock, err := LockFile(ctx, env, names[path], places[path]); err == nil {
+			unlocks = append(unlocks, unlock)
+		}
+	}
+	return func() {
+		for _, unlock := range unlocks {
+			unlock()
+		}
+	}
 }
 
 type LockError struct {

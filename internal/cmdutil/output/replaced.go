@@ -7,7 +7,10 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/fserror"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -20,10 +23,16 @@ type Replacement struct {
 	Written eds.Options
 	// Own is what the command may have written to the file in an earlier run with other flags.
 	Own []Content
+	// FollowsSource is set if the document has all that its source has, so that a name may rightly be gone.
+	FollowsSource bool
+	// MayRename lets the document take the place of a single assignment with another name.
+	MayRename bool
+	// Advice is for a file of another kind.
+	Advice []string
 }
 
 // Check refuses to replace a file that holds more than the document, or something else.
-func (r Replacement) Check() error {
+func (r Replacement) Check(env *console.Process) error {
 	if !IsRegularFile(r.File) {
 		return nil
 	}
@@ -32,29 +41,44 @@ func (r Replacement) Check() error {
 		return hint.With(fmt.Errorf("%s: %w", r.File, fserror.Bare(err)), "to replace it without reading it, use --force")
 	}
 
-	old := contentOf(r.File, data, r.Written)
-	if old == Blank || slices.Contains(r.Own, old) || bytes.Equal(data, r.Data) {
+	if bytes.Equal(data, r.Data) {
 		return nil
 	}
-	if old != Unrelated && old == contentOf(r.File, r.Data, r.Written) {
+
+	old, oldNames := contentOf(r.File, data, r.Written)
+	if old == Blank {
 		return nil
 	}
-	return Spare(r.File, string(old))
+	if !slices.Contains(r.Own, old) {
+		if content, _ := contentOf(r.File, r.Data, r.Written); old != content || old == Unrelated {
+			return Spare(r.File, string(old), r.Advice...)
+		}
+	}
+	return r.checkNames(env, old, oldNames)
+}
+
+// checkNames refuses a document that lacks a name of the file. If it follows its source, one name in common shows that the file is
+// an earlier copy.
+func (r Replacement) checkNames(env *console.Process, content Content, old []string) error {
+	isKept := grouping.Set(namesIn(eds.NewLoader(r.Written).Load(r.File, r.Data, true)), func(name string) string { return name })
+	lost := slices.DeleteFunc(slices.Clone(old), func(name string) bool { return isKept[name] })
+
+	switch {
+	case len(lost) == 0, r.MayRename && len(old) == 1:
+		return nil
+	case r.FollowsSource && len(lost) < len(old):
+		console.PrintLine(env.Stderr, "warning: %s loses %s, which the source no longer has", r.File, phrase.Names(lost))
+		return nil
+	case content == Assignments:
+		return Spare(r.File, "the endpoints of "+phrase.Names(lost))
+	}
+	return Spare(r.File, "the configuration of "+phrase.Names(lost))
 }
 
 // Spare is the error for a file that is not replaced, because what it holds would be lost.
 func Spare(file, holds string, advice ...string) error {
 	err := exit.Usagef("%s: nothing was written because the file holds %s, which would be lost", file, holds)
 	return hint.With(err, append(advice, "write to another file, or replace this one with --force")...)
-}
-
-// holdsEnvoyConfig reports whether a report must not replace a file.
-func holdsEnvoyConfig(file string) bool {
-	if !IsRegularFile(file) {
-		return false
-	}
-	data, _ := os.ReadFile(file) // like a shell's redirect, a report replaces a file that cannot be read
-	return !reportStart.Match(data) && contentOf(file, data, eds.Options{}).isEnvoys()
 }
 
 func IsRegularFile(name string) bool {

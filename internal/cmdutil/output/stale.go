@@ -2,31 +2,13 @@ package output
 
 import (
 	"os"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
-
-// reportStart matches the reports of edsctl that begin in a fixed way. The empty list is a GitLab report without findings.
-var reportStart = regexp.MustCompile(`^(` + strings.Join([]string{
-	`\{\s*"format_version":`,
-	`\{\s*"\$schema": "[^"]*sarif[^"]*",(?s:.{0,200})"name": "edsctl"`,
-	`<\?xml [^>]*>\s*<testsuites name="edsctl`,
-	`<!doctype html>(?s:.{0,1000}) · edsctl</title>`,
-	`\[\s*\]\s*$`,
-	`\[\s*\{\s*"description":(?s:.{0,1000})"check_name":`,
-	`### edsctl `,
-	`name,file,client,`,
-	`(PASS|REVIEW|FAIL): `,
-}, "|") + `)`)
-
-// validateSummary matches the last line of the text of validate.
-var validateSummary = regexp.MustCompile(`(^|\n)Checked \d+ .* in \d+ files?[:.]`)
 
 // RemoveStaleReports removes the reports that a failed run has not replaced, because CI would show them as its result. Any other
 // file only gets a note. An interrupt leaves what was there.
@@ -50,7 +32,7 @@ func RemoveStaleReports(env *console.Process, cmd *cobra.Command, code int) {
 // removeReport reports whether a file looked like a report, and could be removed.
 func removeReport(env *console.Process, file string) bool {
 	data, err := os.ReadFile(file)
-	if err != nil || !reportStart.Match(data) && !validateSummary.Match(data) {
+	if err != nil || !isReport(data) && !textForPeople.Match(data) {
 		return false
 	}
 	to, err := Destination(env, file)

@@ -99,9 +99,14 @@ func (l *TargetList) Replace(texts []string) error {
 
 // WriteTargets writes a result to every target. Files are written beside their place and put there when all of them
 // are complete, so that a failure or an interrupt leaves what was there.
-func WriteTargets(
-	ctx context.Context, env *console.Process, targets []Target, write func(w io.Writer, format string, o layout.Options) error, options func(Target) layout.Options,
-) error {
+func WriteTargets(ctx context.Context, env *console.Process, targets []Target, write writeFunc, options func(Target) layout.Options) error {
+	defer lockTargets(ctx, env, targets)()
+	return writeLocked(ctx, env, targets, write, options)
+}
+
+type writeFunc = func(w io.Writer, format string, o layout.Options) error
+
+func writeLocked(ctx context.Context, env *console.Process, targets []Target, write writeFunc, options func(Target) layout.Options) error {
 	var pending pendingFiles
 	defer pending.cleanup()
 	for _, t := range targets {
@@ -157,11 +162,16 @@ func WriteWhole(ctx context.Context, env *console.Process, file string, data []b
 	if file == StdoutName {
 		file = ""
 	}
+	defer lockTargets(ctx, env, []Target{{File: file}})()
+	return writeWholeLocked(ctx, env, file, data)
+}
+
+func writeWholeLocked(ctx context.Context, env *console.Process, file string, data []byte) error {
 	write := func(w io.Writer, _ string, _ layout.Options) error {
 		_, err := w.Write(data)
 		return err
 	}
-	return WriteTargets(ctx, env, []Target{{File: file}}, write, func(Target) layout.Options { return layout.Options{} })
+	return writeLocked(ctx, env, []Target{{File: file}}, write, func(Target) layout.Options { return layout.Options{} })
 }
 
 // AnnotatesFiles reports whether a format is shown beside the files of a pull request, where a rendering has no place.

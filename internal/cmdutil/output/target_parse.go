@@ -37,7 +37,8 @@ func ParseTarget(s string, formats []string) (Target, error) {
 // parseReportTarget is ParseTarget for a report, which never replaces Envoy configuration.
 func parseReportTarget(s string, formats []string) (Target, error) {
 	_, file, byExtension := flagset.SplitTarget(s)
-	if !holdsEnvoyConfig(file) {
+	err := checkReportTarget(file)
+	if err == nil {
 		return ParseTarget(s, formats)
 	}
 
@@ -45,5 +46,5 @@ func parseReportTarget(s string, formats []string) (Target, error) {
 	if byExtension { // the format may have been forgotten, as in "validate -o *.json"
 		advice = "to read the file, put a format between -o and its name"
 	}
-	return Target{}, hint.With(errors.New("the file holds Envoy configuration, which the report would overwrite"), advice)
+	return Target{}, hint.With(err, advice)
 }

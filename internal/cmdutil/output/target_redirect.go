@@ -28,8 +28,10 @@ type Redirect struct {
 	given   bool
 	force   bool
 	endless bool // the command runs until it is stopped, so its file is written line by line
-	// Review, if set, sees the document before it is written to the file.
-	Review func(ctx context.Context, env *console.Process, file string, document []byte) error
+	// Review may refuse to write Envoy configuration to the file.
+	Review func(ctx context.Context, env *console.Process, r Replacement) error
+	// FollowsSource is that of Replacement. The command may set it while it runs.
+	FollowsSource bool
 }
 
 func (r *Redirect) Type() string { return targetKind }
@@ -61,16 +63,12 @@ func (r *Redirect) Set(s string) error {
 // isDocument reports whether a format is one of Envoy's configuration, as opposed to that of a report.
 func isDocument(format string) bool { return slices.Contains(convert.Formats(), eds.Format(format)) }
 
-// Var declares --output for a command that prints one document. The default is the first format.
-func Var(cmd *cobra.Command, format *string, formats []string) {
-	(&Redirect{Format: format, Formats: formats}).Bind(cmd)
-}
-
-// EventVar is Var for a command that prints events until it is stopped.
+// EventVar declares --output for a command that prints events until it is stopped.
 func EventVar(cmd *cobra.Command, format *string, formats []string) {
 	(&Redirect{Format: format, Formats: formats, endless: true}).Bind(cmd)
 }
 
+// Bind declares --output. The default is the first format.
 func (r *Redirect) Bind(cmd *cobra.Command) {
 	*r.Format = r.Formats[0]
 	cmd.Flags().VarP(r, "output", "o", targetHelp+": "+strings.Join(r.Formats, ", "))
@@ -122,16 +120,22 @@ func ApplyRedirect(cmd *cobra.Command, env *console.Process) {
 		}
 
 		if isDocument(*r.Format) && !r.force {
-			written := eds.Options{Format: eds.Format(*r.Format)}
-			if lost := (Replacement{r.file, document.Bytes(), written, []Content{Assignments, Dump}}).Check(); lost != nil {
-				return errors.Join(err, lost)
+			if refusal := r.check(cmd.Context(), env, document.Bytes()); refusal != nil {
+				return errors.Join(err, refusal)
 			}
-		}
-		if r.Review != nil {
-			err = errors.Join(err, r.Review(cmd.Context(), env, r.file, document.Bytes()))
 		}
 		return errors.Join(err, WriteWhole(cmd.Context(), env, r.file, document.Bytes()))
 	}
+}
+
+func (r *Redirect) check(ctx context.Context, env *console.Process, document []byte) error {
+	replacement := Replacement{
+		File: r.file, Data: document, Written: eds.Options{Format: eds.Format(*r.Format)}, Own: []Content{Assignments, Dump}, FollowsSource: r.FollowsSource,
+	}
+	if err := r.Review(ctx, env, replacement); err != nil {
+		return err
+	}
+	return replacement.Check(env)
 }
 
 // NamedFiles returns the arguments and the values of flags that may be files in use.

@@ -53,9 +53,10 @@ in a note. An input file is never replaced by an output that holds less.
 --to-api-version v3 also puts named endpoints in place.
 
 Without --force, -o does not replace a bootstrap with listeners, an enclosing
-document or an unrelated file (exit code 2). Nor does it give a file that is in
-use an error, or leave its requests without a host (exit code 1). In a new file,
-errors get a warning. "-o json" and "-o yaml" choose the format.`,
+document, an unrelated file or one with other assignments (exit code 2). Nor
+does it give a file that is in use an error, or leave its requests without a
+host (exit code 1). In a new file, errors get a warning. "-o json" and "-o yaml"
+choose the format.`,
 		Example: `  edsctl convert eds.yaml --to-format json
   edsctl convert old.yaml --to-api-version v3 --drop-unsupported
   edsctl convert --to-shape response --to-format pb -o eds.pb clusters/
@@ -87,10 +88,11 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 		return err
 	}
 	defer unlock()
-	in, err := readConversion(cmd, env, o, args)
+	read, err := readConversion(cmd, env, o, args)
 	if err != nil {
 		return err
 	}
+	in := read.files
 	if err := o.checkName(in); err != nil {
 		return err
 	}
@@ -111,25 +113,30 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 	}
 
 	name := cmp.Or(o.Path(), input.Stdin)
-	refusals, err := o.check(cmd, env, c, in, map[string][]byte{name: out.Data})
+	refusals, err := o.check(cmd, env, c, read, map[string][]byte{name: out.Data})
 	if err != nil {
 		return err
 	}
 	return writeUnlessRefused(cmd.Context(), env, &o.FileOptions, c.Format, out.Data, refusals[name])
 }
 
+// sources are the inputs of a conversion.
+type sources struct {
+	files        []convert.Input
+	hasDirectory bool // or a glob, whose files may come and go
+}
+
 // readConversion reads the files of the arguments.
-func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions, args []string) ([]convert.Input, error) {
+func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions, args []string) (in sources, err error) {
 	ctx := cmd.Context()
 	ws, err := workspace.Open(ctx, o.OpenFiles(cmd, env).FlagConfig())
 	if err != nil {
-		return nil, err
+		return in, err
 	}
 	files, err := ws.Find(ctx, args)
 	if err != nil {
-		return nil, err
+		return in, err
 	}
-	var in []convert.Input
 	var errs []error
 	for _, file := range files {
 		loaded := ws.Read(ctx, file)
@@ -141,13 +148,14 @@ func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions,
 			continue
 		}
 		loaded.Resources = withoutFollowed(loaded.Resources)
-		in = append(in, convert.Input{File: loaded.File, Data: loaded.Data})
+		in.files = append(in.files, convert.Input{File: loaded.File, Data: loaded.Data})
+		in.hasDirectory = in.hasDirectory || !file.Named
 	}
 	if err := errors.Join(errs...); err != nil {
-		return nil, err
+		return in, err
 	}
-	if len(in) == 0 {
-		return nil, inputs.NoneFound("convert", escape.Count(len(files), "file"))
+	if len(in.files) == 0 {
+		return in, inputs.NoneFound("convert", escape.Count(len(files), "file"))
 	}
 	return in, nil
 }
@@ -326,7 +334,7 @@ func (o *convertOptions) splitInto(cmd *cobra.Command, env *console.Process, c c
 		return fmt.Errorf("%s: %w", o.split, err)
 	}
 
-	refusals, err := o.check(cmd, env, c, in, contents)
+	refusals, err := o.check(cmd, env, c, sources{files: in}, contents)
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ import (
 
 // check prints what is wrong with some results, and returns the refusals by file. It fails if a file must not be replaced.
 func (o *convertOptions) check(
-	cmd *cobra.Command, env *console.Process, c convert.Conversion, in []convert.Input, contents map[string][]byte,
+	cmd *cobra.Command, env *console.Process, c convert.Conversion, in sources, contents map[string][]byte,
 ) (map[string]error, error) {
 	config, err := o.OpenFiles(cmd, env).ProjectConfig()
 	if err != nil {
@@ -30,14 +30,15 @@ func (o *convertOptions) check(
 		return nil, err
 	}
 
-	copiesClusters := slices.ContainsFunc(in, hasCluster)
+	copiesClusters := slices.ContainsFunc(in.files, hasCluster)
 	refusals := map[string]error{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		f := files[name]
 		after := f.Parse(contents[name])
 		if !o.Force {
 			replacement := output.Replacement{File: name, Data: contents[name], Written: written, Own: ownContents(after)}
-			if err := replacement.Check(); err != nil {
+			replacement.FollowsSource = in.hasDirectory && o.name == ""
+			if err := replacement.Check(env); err != nil {
 				return nil, err
 			}
 		}

@@ -12,9 +12,6 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
@@ -80,25 +77,21 @@ type creation struct {
 }
 
 // spare refuses to replace a file that holds more than create writes.
-func (o *createOptions) spare(c *creation) error {
+func (o *createOptions) spare(env *console.Process, c *creation) error {
 	if c.replaced == nil || o.Force {
 		return nil
 	}
 
 	syncAdvice := "to change only its hosts, run: " + editing.PlainEdit(o.File, "sync", "LIST").String()
-	own := []output.Content{output.Assignments, output.Clusters}
-	if err := (output.Replacement{File: o.File, Data: c.data, Written: readingOptions(c.target), Own: own}).Check(); err != nil {
-		if len(rewrite.AssignmentNames(c.replaced)) > 0 {
-			return hint.Add(err, syncAdvice)
-		}
-		return err
+	replacement := output.Replacement{
+		File: o.File, Data: c.data, Written: readingOptions(c.target), Own: []output.Content{output.Assignments, output.Clusters},
+		MayRename: c.asksFor != "", // the judge compares the new name with that of the cluster
 	}
-
-	names := grouping.Distinct(namesIn(c.replaced))
-	others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == c.Name })
-	isRenamed := len(names) == 1 && c.asksFor != "" // the judge compares the new name with that of the cluster
-	if len(others) > 0 && !isRenamed {
-		return output.Spare(o.File, "the endpoints of "+phrase.Names(others))
+	if len(rewrite.AssignmentNames(c.replaced)) > 0 {
+		replacement.Advice = []string{syncAdvice}
+	}
+	if err := replacement.Check(env); err != nil {
+		return err
 	}
 	return spareClusterSettings(o.File, c.replaced, syncAdvice)
 }
@@ -117,21 +110,9 @@ func spareClusterSettings(name string, replaced *eds.File, advice ...string) err
 	return nil
 }
 
-// nameField captures a literal cluster_name.
-var nameField = regexp.MustCompile(`(?m)^[^#\n]*\bcluster(?:_n|N)ame["']?: *["']?([\w./|:-]+)["',}\s]`)
-
-// namesIn returns the names of a file's assignments. It goes by the text if that cannot be parsed, as with many templates.
-func namesIn(f *eds.File) []string {
-	if !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Unreadable && r.Absent }) {
-		return rewrite.AssignmentNames(f)
-	}
-	data, _ := os.ReadFile(f.Name) // only --force replaces a file that cannot be read
-	return grouping.Map(nameField.FindAllStringSubmatch(string(data), -1), func(m []string) string { return m[1] })
-}
-
 // write judges an assignment, and writes it if it may be.
 func (o *createOptions) write(ctx context.Context, env *console.Process, c *creation, validation validate.Options) error {
-	if err := o.spare(c); err != nil {
+	if err := o.spare(env, c); err != nil {
 		return err
 	}
 	pathMap, err := fileflags.ConfiguredPathMap(ctx, env)

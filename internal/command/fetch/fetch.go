@@ -25,6 +25,7 @@ type fetchOptions struct {
 	clientFlags
 	timeout       time.Duration
 	output        string
+	redirect      output.Redirect
 	verbose       int
 	record        string
 	withClusters  bool
@@ -46,6 +47,7 @@ other clusters. With a gRPC bootstrap, a name can be the client's target.
 
 Traffic also depends on the cluster, so add --with-clusters if the output is
 for simulate or diff. --with-listeners saves the listeners and routes as well.
+With either, fetch exits 4 if the server does not list its clusters.
 
 The assignments are validated, and findings go to standard error. If a name
 gets no response within --timeout, fetch prints the likely cause and exits 4.`,
@@ -71,7 +73,8 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	flagset.NoEnv(cmd.Flags(), "record")
 	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
 	cmd.Flags().BoolVar(&o.withListeners, "with-listeners", false, "print a redacted config dump with the listeners, routes, clusters and assignments")
-	(&output.Redirect{Format: &o.output, Formats: eventview.AssignmentFormats(), Review: reviewFetched}).Bind(cmd)
+	o.redirect = output.Redirect{Format: &o.output, Formats: eventview.AssignmentFormats(), Review: checkShape}
+	o.redirect.Bind(cmd)
 	return cmd
 }
 
@@ -88,6 +91,7 @@ func runFetch(cmd *cobra.Command, env *console.Process, o *fetchOptions, args []
 		return exit.Usagef("--with-clusters needs --output yaml or json")
 	}
 
+	o.redirect.FollowsSource = len(given.names) == 0
 	r := &fetchRun{
 		fetchOptions: o, env: env, say: connect.NewRemarks(env, cmd, o.verbose),
 		via: connect.Connector{Flags: &o.Flags, WaitsForServer: o.retry},

@@ -2,11 +2,10 @@ package fetch
 
 import (
 	"context"
-	"os"
+	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
-	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
@@ -14,29 +13,22 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// reviewFetched warns of what may go wrong if fetch writes a document to a file. It refuses nothing, because the document is a
-// record of what was served.
-func reviewFetched(ctx context.Context, env *console.Process, file string, document []byte) error {
-	if output.IsRegularFile(file) {
-		old, _ := os.ReadFile(file) // with --force, a file that cannot be read is replaced
-		warnOfLostAssignments(env, file, old, document)
-	}
-
-	loader, err := editing.FindReferrer(ctx, env, file, document)
-	if loader == nil || !loader.IsMisshapen {
+// checkShape refuses a document that the bootstrap of its file cannot load. Its hosts are not judged, because it is a record of
+// what was served.
+func checkShape(ctx context.Context, env *console.Process, r output.Replacement) error {
+	loader, err := editing.FindReferrer(ctx, env, r.File, r.Data)
+	if loader == nil {
 		return err
 	}
-	command := cmdline.Join([]string{"edsctl", "convert", file, "--to-shape", string(loader.Shape), "-o", file})
-	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.File, file, command)
-	return nil
-}
 
-// warnOfLostAssignments names the assignments of a replaced file that are not among the written ones.
-func warnOfLostAssignments(env *console.Process, file string, old, document []byte) {
-	loader := eds.NewLoader(eds.Options{})
-	written := rewrite.AssignmentNames(loader.Load(file, document, true))
-	lost := slices.DeleteFunc(rewrite.AssignmentNames(loader.Load(file, old, true)), func(name string) bool { return slices.Contains(written, name) })
-	if len(lost) > 0 {
-		console.PrintLine(env.Stderr, "warning: %s no longer contains %s", file, phrase.Names(lost))
+	// Binary protobuf does not state its type, so the bootstrap may take another message for a response.
+	hasOtherShape := func(a *eds.Resource) bool { return a.Shape != loader.Shape }
+	if !loader.IsMisshapen && !slices.ContainsFunc(eds.NewLoader(r.Written).Load(r.File, r.Data, true).Resources, hasOtherShape) {
+		return nil
 	}
+	return editing.RefusalError(r.File, &rewrite.Refusal{
+		Kind:   rewrite.WrongShape,
+		Reason: fmt.Sprintf("%s loads this file, and Envoy could not read the result", loader.File),
+		Advice: "print the YAML instead, and pipe it into: " + cmdline.Join([]string{"edsctl", "convert", "-", "--to-shape", string(loader.Shape), "-o", r.File}),
+	})
 }

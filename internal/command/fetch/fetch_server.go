@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
@@ -45,6 +46,8 @@ func (r *fetchRun) ask(ctx context.Context, server connect.Server, names []strin
 	sub.JudgedFor = check.Options.Clients
 	isGating := !check.Off && r.FlagSet.Changed("fail-on") && r.failOn != output.FailNever
 	switch {
+	case r.printsDump() && sub.HasDefaultWait: // the other half is for the assignments
+		sub.ClusterNeed, sub.ClusterWait = source.ClustersNeeded, max(sub.ClusterWait, r.timeout/2)
 	case r.printsDump(), isGating:
 		sub.ClusterNeed = source.ClustersNeeded
 	case check.Off && r.record == "" && sub.HasDefaultWait:
@@ -56,6 +59,10 @@ func (r *fetchRun) ask(ctx context.Context, server connect.Server, names []strin
 		return nil, err
 	}
 
+	if a.failure == nil && r.printsDump() {
+		a.failure = missingClusters(a)
+	}
+
 	hasNoEDS := len(a.Tracker.Names()) == 0
 	if r.output == "table" || hasNoEDS && !r.printsDump() {
 		a.AddInline()
@@ -63,6 +70,15 @@ func (r *fetchRun) ask(ctx context.Context, server connect.Server, names []strin
 	check.CheckInline(a.Inline)
 	check.CheckRemainingClusters(sub, a.Fetched)
 	return a, nil
+}
+
+// missingClusters returns an error if an assignment lacks its cluster because the server has not listed them.
+func missingClusters(a *answer) error {
+	if a.ClusterRequest == source.ClustersAnswered || len(a.WithoutCluster()) == 0 {
+		return nil
+	}
+	err := source.Unanswered("fetch: the output lacks the clusters that were asked for")
+	return hint.With(err, "to save only the assignments, leave out --with-clusters and --with-listeners")
 }
 
 // receive runs the exchange with the server, and records, logs and checks each message.

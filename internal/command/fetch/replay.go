@@ -59,7 +59,7 @@ Only the findings that apply at the end set the exit code.`,
 	fs.StringVar(&o.at, "at", "", "ignore events after this time (RFC 3339)")
 	fs.CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	fs.BoolVar(&o.withClusters, "with-clusters", false, "with -o yaml or json, print a config dump that also has the clusters")
-	output.Var(cmd, &o.output, append(eventview.WatchFormats(), "yaml", "json", "textpb", "pb"))
+	(&output.Redirect{Format: &o.output, Formats: append(eventview.WatchFormats(), "yaml", "json", "textpb", "pb"), Review: checkShape}).Bind(cmd)
 	return cmd
 }
 

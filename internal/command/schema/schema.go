@@ -78,7 +78,7 @@ func writeSchema(ctx context.Context, env *console.Process, out *output.FileOpti
 	defer unlock()
 
 	if !out.Force {
-		if err := (output.Replacement{File: out.Path(), Data: data}).Check(); err != nil {
+		if err := (output.Replacement{File: out.Path(), Data: data}).Check(env); err != nil {
 			return err
 		}
 	}
