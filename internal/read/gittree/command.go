@@ -23,9 +23,11 @@ type runner struct {
 }
 
 // quietSettings keep git from starting the programs of a stranger's checkout, and from writing to the repository.
-var quietSettings = []string{
-	"-c", "core.fsmonitor=false", "-c", "core.hooksPath=" + os.DevNull, "-c", "core.splitIndex=false", "-c", "core.safecrlf=false",
-	"-c", "maintenance.auto=false", "-c", "gc.auto=0",
+func quietSettings() []string {
+	return []string{
+		"-c", "core.fsmonitor=false", "-c", "core.hooksPath=" + os.DevNull, "-c", "core.splitIndex=false", "-c", "core.safecrlf=false",
+		"-c", "maintenance.auto=false", "-c", "gc.auto=0",
+	}
 }
 
 // disarm overrides the filters, hooks and merge drivers that git's settings define.
@@ -53,7 +55,7 @@ func (r runner) withIndex(file string) runner {
 }
 
 func (r runner) command(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "git", slices.Concat(quietSettings, args)...)
+	cmd := exec.CommandContext(ctx, "git", slices.Concat(quietSettings(), args)...)
 	cmd.Dir, cmd.Env = r.root, slices.Concat(os.Environ(), r.env, []string{"GIT_OPTIONAL_LOCKS=0"})
 
 	count, _ := strconv.Atoi(os.Getenv("GIT_CONFIG_COUNT")) // -c cannot set a key that contains "="
