@@ -2,6 +2,7 @@ package revision
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -61,24 +63,26 @@ func changeAtRandom(t *testing.T, r *rand.Rand, side string) {
 	}
 }
 
-// contents returns the files in the directory eds, except for some.
-func contents(t *testing.T, tree input.Tree, except []string) files {
+func originalName(name string) string { return name[strings.LastIndex(name, "web"):] }
+
+func originalNames(names []string) map[string]bool { return grouping.Set(names, originalName) }
+
+// contents returns the files in the directory eds.
+func contents(t *testing.T, tree input.Tree) files {
 	t.Helper()
 	entries, err := tree.ReadDir("eds")
 	must(t, err)
 	all := files{}
 	for _, e := range entries {
-		if name := "eds/" + e.Name(); !slices.Contains(except, name) {
-			data, err := tree.ReadFile(t.Context(), name, input.DefaultMaxBytes)
-			must(t, err)
-			all[name] = strings.ReplaceAll(string(data), "\r", "")
-		}
+		data, err := tree.ReadFile(t.Context(), "eds/"+e.Name(), input.DefaultMaxBytes)
+		must(t, err)
+		all["eds/"+e.Name()] = strings.ReplaceAll(string(data), "\r", "")
 	}
 	return all
 }
 
 func TestTheNewSideIsWhatGitMergeGives(t *testing.T) {
-	var merged, conflicting int
+	var total, withConflict int
 	for seed := range uint64(testsample.Count(6, 150)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
@@ -111,7 +115,7 @@ func TestTheNewSideIsWhatGitMergeGives(t *testing.T) {
 				t.Skip(gittree.ErrOldGit)
 			}
 			conflicts := sides.Checkout.Unmerged.Conflicts
-			got := contents(t, sides.New.Config.Input.Tree, conflicts)
+			got, onBranch := contents(t, sides.New.Config.Input.Tree), contents(t, input.Disk(nil))
 
 			commitAll()
 			git(t, "switch", "base")
@@ -119,16 +123,25 @@ func TestTheNewSideIsWhatGitMergeGives(t *testing.T) {
 			equal(t, "git merge fails", merge.Run() != nil, len(conflicts) > 0)
 			unmerged, err := exec.CommandContext(t.Context(), "git", "diff", "--name-only", "--diff-filter=U").Output()
 			must(t, err)
-			equal(t, "conflicts", strings.Join(conflicts, "\n"), strings.TrimSpace(string(unmerged)))
-			if diff := cmp.Diff(contents(t, input.Disk(nil), conflicts), got); diff != "" {
+			conflicting := originalNames(strings.Fields(string(unmerged)))
+			equal(t, "conflicts", originalNames(conflicts), conflicting)
+
+			want := contents(t, input.Disk(nil))
+			maps.DeleteFunc(want, func(name, _ string) bool { return conflicting[originalName(name)] })
+			for name, text := range onBranch {
+				if conflicting[originalName(name)] {
+					want[name] = text
+				}
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("(-git +edsctl):\n%s", diff)
 			}
-			merged, conflicting = merged+len(got), conflicting+len(conflicts)
+			total, withConflict = total+len(original), withConflict+len(conflicting)
 		})
 	}
 
-	t.Logf("%d files were merged, and %d conflict", merged, conflicting)
-	if merged > 0 && (conflicting == 0 || merged < conflicting) {
+	t.Logf("%d of %d files conflict", withConflict, total)
+	if total > 0 && (withConflict == 0 || withConflict > total/2) {
 		t.Error("the cases should have some conflicts, and more files that merge")
 	}
 }

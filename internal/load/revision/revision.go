@@ -32,6 +32,8 @@ type Options struct {
 	Commands []rendering.Command
 	// DelayExit keeps an interrupted process alive until the copies are removed. It is required with Commands.
 	DelayExit func(context.Context) (done func())
+
+	movedInBase map[string]string // the old names of the files that the base has moved, by their new names
 }
 
 // Side says how to load one version.
@@ -66,7 +68,7 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := o.Base.FetchMissing(ctx, o.mayRead); err != nil {
+	if err := o.fetchMissing(ctx); err != nil {
 		return nil, err
 	}
 
@@ -75,6 +77,8 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	o.followBase(ctx, changes)
 
 	s := &Sides{Checkout: o.describeCheckout(ctx, changes), Submodules: o.updatedSubmodules(changes)}
 	s.Checkout.Unmerged = unmerged

@@ -53,7 +53,7 @@ func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, 
 	}
 	omitted := grouping.Map(slices.Sorted(maps.Keys(t.omitted)), t.gitName)
 	slices.Reverse(omitted) // git removes the last entry of its index fastest
-	if _, err := index.feed(ctx, records(omitted), "update-index", "--force-remove", "-z", "--stdin"); err != nil {
+	if _, err := index.feed(ctx, records(append(omitted, t.notInGit...)), "update-index", "--force-remove", "-z", "--stdin"); err != nil {
 		return nil, err
 	}
 	_, err = index.git(ctx, "checkout-index", "--all", "--prefix="+dir+"/")
@@ -67,8 +67,9 @@ func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, 
 }
 
 func (t *Tree) missingIn(dir string) (paths []string) {
+	isCopied := grouping.Set(t.notInGit, t.inCheckout)
 	for _, path := range t.Names() {
-		if _, err := os.Lstat(filepath.Join(dir, strings.TrimPrefix(path, t.root))); err != nil && t.entries[path].id != "" && !t.entries[path].IsDir() {
+		if _, err := os.Lstat(filepath.Join(dir, strings.TrimPrefix(path, t.root))); err != nil && !t.entries[path].IsDir() && !isCopied[path] {
 			paths = append(paths, path)
 		}
 	}

@@ -1,16 +1,11 @@
 package gittree
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
-
-	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 // ErrOldGit says that git merge-tree lacks --write-tree.
@@ -30,6 +25,8 @@ type Merge struct {
 	// Conflicts are the absolute paths of the files that cannot be merged. Before has the merge base's version of them, and After
 	// the checkout's, so that the two differ only by what the checkout has changed.
 	Conflicts []string
+	// HasOtherConflict is set if git refuses the merge without naming a file, as when a directory was split.
+	HasOtherConflict bool
 }
 
 // Merge has git merge the checkout into the revision, with the untracked files that isWanted selects by their absolute paths. After
@@ -45,28 +42,46 @@ func (t *Tree) Merge(ctx context.Context, isWanted func(path string) bool) (m Me
 	if err != nil {
 		return m, err
 	}
-	branch, err := t.commitCheckout(ctx, added)
+	branch, written, err := t.commitCheckout(ctx, added)
 	if err != nil {
 		return m, err
 	}
-	merged, stages, err := t.mergeTree(ctx, branch)
+	out, err := t.mergeTree(ctx, branch)
+	hasConflicts := exitCode(err) == 1 && out != ""
+	if err != nil && !hasConflicts {
+		return m, err
+	}
+
+	merged, stages, _ := strings.Cut(out, "\x00")
+	v, err := t.listVersions(ctx, branch, merged)
 	if err != nil {
 		return m, err
+	}
+	conflicts := v.conflicts(stages, t.id, branch)
+	m.HasOtherConflict = hasConflicts && len(conflicts) == 0
+	for _, name := range conflicts {
+		if v.mergeBase[name] != "" || v.branch[name] != "" {
+			m.Conflicts = append(m.Conflicts, t.inCheckout(name))
+		}
 	}
 
 	s := t.scratch
 	if s.blobs, err = startBlobReader(s.objects.command(ctx, "cat-file", "--batch")); err != nil {
 		return m, err
 	}
-	m.Conflicts = grouping.Distinct(grouping.Map(stages, func(s stage) string { return t.inCheckout(s.name) }))
-	if m.After, err = t.withStage(ctx, merged, stages, inBranch); err != nil {
+	if m.Before, err = t.withVersions(ctx, t.id, conflicts, v.mergeBase); err != nil {
 		return m, err
 	}
-	if m.Before, err = t.withStage(ctx, t.id, t.underOldNames(stages, m.After), inMergeBase); err != nil {
+	if m.After, err = t.withVersions(ctx, merged, conflicts, v.branch); err != nil {
 		return m, err
 	}
 
 	m.Before.after = m.After
+	for _, name := range written { // no filter has cleaned these, so none may smudge them
+		if e := m.After.entries[t.inCheckout(name)]; e != nil && e.id == idIn(v.branch[name]) {
+			m.After.notInGit = append(m.After.notInGit, name)
+		}
+	}
 	for _, path := range leftOnDisk {
 		m.After.notInGit = append(m.After.notInGit, t.gitName(path))
 		if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() {
@@ -98,79 +113,18 @@ func isReadable(path string) bool {
 	return err == nil && file.Close() == nil
 }
 
-// stage is one version of a file that conflicts.
-type stage struct {
-	mode, id, name string
-	number         int
-}
-
-// The numbers of the stages.
-const (
-	inMergeBase = 1 + iota
-	inRevision
-	inBranch
-)
-
-// mergeTree returns the tree that merging a commit into the revision gives, and its conflicts.
-func (t *Tree) mergeTree(ctx context.Context, branch string) (tree string, stages []stage, err error) {
+// mergeTree returns what git merge-tree says about merging a commit into the revision.
+func (t *Tree) mergeTree(ctx context.Context, branch string) (string, error) {
 	// Without a work tree and an index, the attributes of the branch cannot choose how it is merged.
 	empty := filepath.Join(t.scratch.dir, "empty")
-	bare := t.scratch.objects.withIndex(filepath.Join(empty, "index")).with("GIT_DIR="+t.scratch.gitDir, "GIT_WORK_TREE="+empty)
+	bare := t.scratch.objects.withIndex(filepath.Join(empty, "index")).with("GIT_DIR="+t.scratch.gitDir, "GIT_WORK_TREE="+empty, "GIT_ATTR_NOSYSTEM=1")
 	bare.root = empty
-	out, err := bare.git(ctx, "merge-tree", "--write-tree", "-z", "--no-messages", t.id, branch)
-	if hasConflicts := exitCode(err) == 1 && out != ""; err != nil && !hasConflicts {
-		return "", nil, err
-	}
-
-	tree, rest, _ := strings.Cut(out, "\x00")
-	for record := range strings.FieldsFuncSeq(rest, isNUL) {
-		head, name, _ := strings.Cut(record, "\t")
-		s := stage{name: name}
-		if _, err := fmt.Sscan(head, &s.mode, &s.id, &s.number); err != nil {
-			return "", nil, fmt.Errorf("git merge-tree: unexpected entry %q", record)
-		}
-		stages = append(stages, s)
-	}
-	return tree, stages, nil
+	bare.settings = append(bare.settings, [2]string{"merge.default", "text"}, [2]string{"core.attributesFile", os.DevNull})
+	return bare.git(ctx, "merge-tree", "--write-tree", "-z", "--no-messages", t.id, branch)
 }
 
-// underOldNames returns the stages with the names that the revision has for the files which the branch has moved.
-func (t *Tree) underOldNames(stages []stage, after *Tree) []stage {
-	goneByID := map[string]string{}
-	for _, path := range t.Names() {
-		if after.entries[path] == nil {
-			goneByID[t.entries[path].id] = t.gitName(path)
-		}
-	}
-
-	oldNames := map[string]string{}
-	for _, s := range stages {
-		if s.number == inRevision && t.entries[t.inCheckout(s.name)] == nil {
-			oldNames[s.name] = goneByID[s.id]
-		}
-	}
-	stages = slices.Clone(stages)
-	for i, s := range stages {
-		stages[i].name = cmp.Or(oldNames[s.name], s.name)
-	}
-	return stages
-}
-
-// withStage returns a tree in which the conflicting files have one of their versions, or are missing if they lack it.
-func (t *Tree) withStage(ctx context.Context, id string, stages []stage, number int) (_ *Tree, err error) {
-	var all, kept []string
-	for _, s := range stages {
-		all = append(all, s.name)
-		if s.number == number {
-			kept = append(kept, s.mode+" "+s.id+"\t"+s.name)
-		}
-	}
-
-	if len(stages) > 0 {
-		id, err = t.scratch.writeTree(ctx, id, indexEdit{all, "--force-remove --stdin"}, indexEdit{kept, "--replace --index-info"})
-		if err != nil {
-			return nil, err
-		}
-	}
-	return t.sibling(ctx, id, t.scratch.objects, t.scratch.blobs)
+// Renames returns the old names of the files that the revision has moved since the merge base, by their new names. Call Merge first.
+func (t *Tree) Renames(ctx context.Context) (map[string]string, error) {
+	changes, err := (&Tree{runner: t.scratch.objects, id: t.mergeBase, after: t}).Changes(ctx, true)
+	return changes.RenamedFrom, err
 }

@@ -73,6 +73,8 @@ func TestMergeRunsNothing(t *testing.T) {
 
 func TestAttributesCannotHideAConflict(t *testing.T) {
 	fork(t, map[string]string{"a": "old\n"}, map[string]string{"a": "main\n"}, map[string]string{"a": "topic\n", ".gitattributes": "* merge=union"})
+	git(t, "config", "merge.default", "union")
+	git(t, "config", "core.attributesFile", git(t, "rev-parse", "--show-toplevel")+"/.gitattributes")
 	if merge := mergeIntoMain(t); len(merge.Conflicts) != 1 {
 		t.Errorf("got the conflicts %q", merge.Conflicts)
 	}

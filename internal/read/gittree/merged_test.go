@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -121,17 +123,18 @@ func TestConflictsOfMovedFiles(t *testing.T) {
 	const original, main, branch = "1\n2\n3\n4\n5\n6\nold\n", "1\n2\n3\n4\n5\n6\nmain\n", "1\n2\n3\n4\n5\n6\ntopic\n"
 	type files = map[string]string
 	for name, c := range map[string]struct{ onMain, onBranch, before, after files }{
-		"moved on main":       {files{"a": deleted, "b": main}, files{"a": branch}, files{"a": missing, "b": original}, files{"a": missing, "b": branch}},
+		"moved on main":       {files{"a": deleted, "b": main}, files{"a": branch}, files{"a": original, "b": missing}, files{"a": branch, "b": missing}},
 		"moved on the branch": {files{"a": main}, files{"a": deleted, "b": branch}, files{"a": original, "b": missing}, files{"a": missing, "b": branch}},
-		"moved and deleted":   {files{"a": deleted, "b": original}, files{"a": deleted}, files{"b": original}, files{"a": missing, "b": missing}},
+		"moved and deleted":   {files{"a": deleted, "b": original}, files{"a": deleted}, files{"a": original, "b": missing}, files{"a": missing, "b": missing}},
+		"moved on both":       {files{"a": deleted, "b": main}, files{"a": deleted, "c": branch}, files{"a": original, "b": missing}, files{"b": missing, "c": branch}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fork(t, files{"a": original}, c.onMain, c.onBranch)
 			merge := mergeIntoMain(t)
 			checkContent(t, merge.Before, c.before)
 			checkContent(t, merge.After, c.after)
-			if diff := cmp.Diff([]string{merge.After.Abs("b")}, merge.Conflicts); diff != "" {
-				t.Errorf("conflicts (-want +got):\n%s", diff)
+			if !slices.Contains(merge.Conflicts, merge.After.Abs("a")) {
+				t.Errorf("got the conflicts %q", merge.Conflicts)
 			}
 		})
 	}
@@ -143,9 +146,67 @@ func TestAFileInThePlaceOfADirectory(t *testing.T) {
 	must(t, os.Symlink(".", "docs"))
 
 	merge := mergeIntoMain(t)
-	checkContent(t, merge.After, map[string]string{"docs/web/eds": "b"})
-	if len(merge.Conflicts) != 1 {
+	checkContent(t, merge.After, map[string]string{"docs/web": "c"})
+	if !slices.Equal(merge.Conflicts, []string{merge.After.Abs("web")}) {
 		t.Errorf("got the conflicts %q, want one for web", merge.Conflicts)
+	}
+}
+
+func TestConflictWithALink(t *testing.T) {
+	fork(t, map[string]string{"a": "old", "b": "target"}, nil, nil)
+	git(t, "switch", "--quiet", "main")
+	must(t, os.Remove("a"))
+	must(t, os.Symlink("b", "a"))
+	commit(t)
+	git(t, "switch", "--quiet", "topic")
+	write(t, "a", "topic")
+
+	merge := mergeIntoMain(t)
+	checkContent(t, merge.Before, map[string]string{"a": "old"})
+	checkContent(t, merge.After, map[string]string{"a": "topic"})
+	if !slices.Equal(merge.Conflicts, []string{merge.After.Abs("a")}) {
+		t.Errorf("got the conflicts %q", merge.Conflicts)
+	}
+}
+
+func TestMergeBasesThatConflict(t *testing.T) {
+	fork(t, map[string]string{"a": "old"}, map[string]string{"a": "main"}, map[string]string{"a": "topic"})
+	early := commit(t)
+	git(t, "merge", "--quiet", "--no-edit", "--strategy=ours", "main")
+	git(t, "switch", "--quiet", "main")
+	git(t, "merge", "--quiet", "--no-edit", "--strategy=ours", early)
+	git(t, "switch", "--quiet", "topic")
+
+	merge := mergeIntoMain(t)
+	checkContent(t, merge.Before, map[string]string{"a": git(t, "show", git(t, "merge-base", "main", "HEAD")+":a")})
+	checkContent(t, merge.After, map[string]string{"a": "topic"})
+}
+
+func TestConflictsOfAMovedDirectory(t *testing.T) {
+	original, added := map[string]string{"d/a": "a", "d/b": "b"}, map[string]string{"d/c": "c"}
+	fork(t, original, map[string]string{"d/a": deleted, "d/b": deleted, "x/a": "a", "x/b": "b"}, added)
+	merge := mergeIntoMain(t)
+	checkContent(t, merge.After, added)
+	if !slices.Equal(merge.Conflicts, []string{merge.After.Abs("d/c")}) {
+		t.Errorf("got the conflicts %q", merge.Conflicts)
+	}
+
+	fork(t, original, map[string]string{"d/a": deleted, "d/b": deleted, "x/a": "a", "y/b": "b"}, added)
+	if !mergeIntoMain(t).HasOtherConflict {
+		t.Error("a directory that was split is no conflict")
+	}
+}
+
+func TestACopyOfTheMergeDoesNotSmudgeUncommittedFiles(t *testing.T) {
+	fork(t, map[string]string{"edited.enc": "old"}, map[string]string{"other": "main"}, map[string]string{"edited.enc": "edited"})
+	write(t, ".gitattributes", "*.enc filter=up")
+	git(t, "config", "filter.up.smudge", "tr a-z A-Z")
+
+	dir := filepath.Join(t.TempDir(), "copy")
+	_, err := mergeIntoMain(t).After.CopyRevision(t.Context(), dir)
+	must(t, err)
+	if text, _ := os.ReadFile(filepath.Join(dir, "edited.enc")); string(text) != "edited" {
+		t.Errorf("got %q", text)
 	}
 }
 

@@ -70,13 +70,14 @@ func (s *scratch) writeTree(ctx context.Context, from string, edits ...indexEdit
 	return s.index.git(ctx, "write-tree", "--missing-ok") // or a partial clone would fetch every file
 }
 
-// commitCheckout commits the changed tracked files and some untracked ones, as the next commit of the branch would.
-func (t *Tree) commitCheckout(ctx context.Context, untracked []string) (string, error) {
+// commitCheckout commits the changed tracked files and some untracked ones, as the next commit of the branch would. It returns
+// the names of those that it has read from disk.
+func (t *Tree) commitCheckout(ctx context.Context, untracked []string) (commit string, written []string, err error) {
 	listing, err := t.git(ctx, "diff-index", "-z", "--name-status", "--no-renames", "--ignore-submodules=dirty", "HEAD", "--")
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
-	var deleted, written []string
+	var deleted []string
 	for change := range slices.Chunk(strings.FieldsFunc(listing, isNUL), 2) {
 		if status, name := change[0], change[1]; status == "D" { // a link may have taken the place of its directory
 			deleted = append(deleted, name)
@@ -85,11 +86,12 @@ func (t *Tree) commitCheckout(ctx context.Context, untracked []string) (string, 
 		}
 	}
 
+	written = append(written, untracked...)
 	slices.Reverse(deleted) // git removes the last entry of its index fastest
 	tree, err := t.scratch.writeTree(ctx, "HEAD",
-		indexEdit{deleted, "--force-remove --stdin"}, indexEdit{slices.Concat(written, untracked), "--add --remove --replace --stdin"})
+		indexEdit{deleted, "--force-remove --stdin"}, indexEdit{written, "--add --remove --replace --stdin"})
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
 
 	args := []string{"commit-tree", tree, "--no-gpg-sign", "-m", "working tree", "-p", "HEAD"}
@@ -98,5 +100,6 @@ func (t *Tree) commitCheckout(ctx context.Context, untracked []string) (string, 
 		args = append(args, "-p", parent)
 	}
 	identity := []string{"GIT_AUTHOR_NAME=edsctl", "GIT_AUTHOR_EMAIL=", "GIT_COMMITTER_NAME=edsctl", "GIT_COMMITTER_EMAIL="}
-	return t.scratch.objects.with(identity...).git(ctx, args...)
+	commit, err = t.scratch.objects.with(identity...).git(ctx, args...)
+	return commit, written, err
 }

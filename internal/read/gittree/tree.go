@@ -40,7 +40,7 @@ type Tree struct {
 	entries   map[string]*entry // by absolute path
 	ignored   string            // as ls-files lists the files and directories
 	untracked map[string]bool   // ignored files and directories, and submodules, by absolute path
-	notInGit  []string          // submodules, and the untracked files that a merge has left on disk, as git names them
+	notInGit  []string          // what a copy takes from disk: submodules, and a merge's uncommitted files, as git names them
 	omitted   map[string]bool   // what a sparse checkout leaves out, by absolute path
 	onDisk    checkout.Scope
 

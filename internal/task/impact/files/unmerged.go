@@ -34,6 +34,9 @@ func ReviewUnmerged(report *result.Report, before, after side.Side, c *match.Che
 	if c.Unmerged.HasOldGit {
 		review(base, "", "has commits that this branch lacks, and merging them needs git 2.38 or later")
 	}
+	if c.Unmerged.HasOtherConflict {
+		review(base, "", "conflicts with this branch in how directories were moved, so the result of the merge is unknown")
+	}
 	for _, name := range relevantConflicts(before, after, c) {
 		review(name, name, "conflicts with "+base+", so the result of the merge is unknown")
 	}
