@@ -125,7 +125,7 @@ var (
 // HasUserInfo reports whether a URL has a user or password. A password may contain a character that ends the host for
 // url.Parse, which then takes its start for the port. An "@" can also belong to a path or a query.
 func HasUserInfo(s string) bool {
-	_, rest, _ := strings.Cut(s, "://")
+	scheme, rest, _ := strings.Cut(s, "://")
 	isSocket := strings.HasPrefix(rest, "unix:/") || strings.HasPrefix(rest, "unix:@")
 	if isSocket || !strings.Contains(rest, "@") {
 		return false
@@ -135,7 +135,14 @@ func HasUserInfo(s string) bool {
 	if strings.Contains(host, "@") || !hostAndPort.MatchString(host) {
 		return true
 	}
-	return strings.Contains(host, ":") && serverAfter.MatchString(rest)
+
+	before := rest[:strings.LastIndex(rest, "@")]
+	_, query, _ := strings.Cut(before, "?")
+	if !strings.Contains(host, ":") || strings.Contains(query, "=") {
+		return false
+	}
+	isWebPath := strings.HasPrefix(scheme, "http") && !strings.HasSuffix(before, "/") // unlike /@user, or a name such as web@file
+	return isWebPath || serverAfter.MatchString(rest)
 }
 
 // ParseServer splits a --server value into a target and what its scheme says about encryption: nil says nothing.

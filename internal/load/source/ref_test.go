@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edsctl/edsctl/internal/engine/xds"
 )
 
 const podProxy = "localhost:8001/api/v1/namespaces/shop/pods/web-0:15000/proxy"
@@ -55,6 +57,19 @@ func FuzzParse(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestAnAtSignNeedNotEndAPassword(t *testing.T) {
+	for url, want := range map[string]bool{
+		"https://admin:12/x@proxy.example":  true,
+		"https://proxy.example:8443/@ann/a": false,
+		"http://cp:1/v3?node=a@b:80":        false,
+		"xds://cp:1/web@file":               false,
+	} {
+		if xds.HasUserInfo(url) != want {
+			t.Errorf("%s: want %t", url, want)
+		}
+	}
 }
 
 func TestAbstractSocketHasNoPassword(t *testing.T) {

@@ -82,7 +82,7 @@ var forms = []form{
 	},
 	{ // a line of an env file, whose quote may be unclosed
 		marks:   []string{"="},
-		pattern: regexp.MustCompile(`(?m)^[- \t]*(?:export[ \t]+)?(\w+ ?= ?["']|[A-Z][A-Z\d_]*=)([^\s"'](?:[^\r\n]*[^\s"'])?)`),
+		pattern: regexp.MustCompile(`(?m)^[-# \t]*(?:export[ \t]+)?(\w[\w.-]*(?:[ \t]*=[ \t]*["']+[ \t]*|=))([^\s"'](?:[^\r\n]*[^\s"'])?)`),
 		accepts: isSecretVariable,
 	},
 	{ // the options of a command
@@ -113,11 +113,18 @@ func findForms(text string) (found []span) {
 	return found
 }
 
-// isSecretVariable leaves out a name in lower case with a complete string, because that is how a list of labels begins.
+// nextLabel matches the end of a value that another label follows.
+var nextLabel = regexp.MustCompile(`[,&][\w.-]+=`)
+
+// isSecretVariable leaves a sentence, a list of labels, and words in lower case such as "key", to the other rules.
 func isSecretVariable(intro, value string) bool {
-	name := strings.TrimRight(intro, ` ="'`)
-	isClosed := strings.Contains(value, intro[len(intro)-1:])
-	return isSecretParameter(fold(name)) && (name == strings.ToUpper(name) || !isClosed)
+	name := strings.TrimRight(intro, " \t=\"'")
+	if name == strings.ToUpper(name) {
+		return isSecretParameter(fold(name))
+	}
+	isPassword := strings.HasSuffix(fold(name), "password")
+	isSentence := strings.HasSuffix(intro, "=") && strings.Contains(value, " ")
+	return (isPassword || isSecret(fold(name))) && !isSentence && !nextLabel.MatchString(value)
 }
 
 // hasForm reports whether a text contains a secret that has one of the forms.

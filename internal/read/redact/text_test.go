@@ -22,6 +22,7 @@ func textCases() []string {
 		"private_key: {inline_strng: '«s3cret»', filename: /a.pem}",
 		"private_key: {inline_string:«s3cret»}",
 		"private_key: {«s3cret»}",
+		"# DB_PASSWORD=\"«one»\ndb.password=\"«two»\nDB_PASSWORD  = \" «three»\ndb_password=«four»\ndb_password=\"«fi\\\"ve»",
 		"PORT=80\nDB_PASSWORD=\"«hunter2»\nexport API_TOKEN='«un closed»\nDB_PASS=«abc»\nclient_secret=\"«closed»\"\nPASSWORD=${OTHER}\nHOST=\"db",
 		"private_key: {filenam: }",
 		"privat_key: {inlineBytes: \"«czNjcmV0»\"}",
