@@ -108,7 +108,7 @@ func TestADumpNeedsItsClusters(t *testing.T) {
 	ignoresClusters, stop := serveStream(t, play([]step{{"eds", sotw(xds.AssignmentURL(xds.V3), "1", "1", plain.decoded(t)[0].Message)}}))
 	defer stop()
 	expectRun(t, exit.Unanswered, "raise --cluster-wait.*lacks the clusters", "fetch", ignoresClusters, "web", shortWait, "--with-clusters", "-o", saved)
-	expectRun(t, exit.Unanswered, "refuses requests for clusters.*leave out --with-clusters", "fetch", plain.atAddress(t, onlyEDS), "--with-clusters", "-o", saved)
+	expectRun(t, exit.Unanswered, "refuses CDS.*leave out --with-clusters", "fetch", plain.atAddress(t, onlyEDS), "--with-clusters", "-o", saved)
 	if after, _ := os.ReadFile(saved); len(after) == 0 || string(after) != string(before) {
 		t.Errorf("the saved copy is now:\n%s", after)
 	}

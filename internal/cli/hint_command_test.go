@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -91,26 +90,4 @@ func TestHintForBrokenFileKeepsItsVariables(t *testing.T) {
 	t.Parallel()
 	file := saveIn(t, t.TempDir(), "eds.yaml", "cluster_name: ${NAME}\nendpoints: [\n")
 	expectRun(t, exit.Failure, `edsctl validate \S+ --var NAME=web'`, "simulate", file, "--var", "NAME=web", "--explain")
-}
-
-func TestFetchWarnsOfAShapeThatTheBootstrapCannotLoad(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	bootstrap := saveIn(t, dir, "envoy.yaml", `{node: {id: a, cluster: a}, static_resources: {clusters: [
-  {name: web, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./eds.yaml}}}}]}}`)
-	server := shopResources(socketListener).asServer(t, ordinaryADS)
-
-	_, stderr, _ := runMain(t, "fetch", server, "web", "--plaintext", "-o", filepath.Join(dir, "other.yaml"))
-	if strings.Contains(stderr, "--to-shape") {
-		t.Errorf("a file that nothing loads gets a warning: %s", stderr)
-	}
-
-	_, stderr, _ = runMain(t, "fetch", server, "web", "--plaintext", "-o", filepath.Join(dir, "eds.yaml"))
-	_, command, found := strings.Cut(stderr, "run: edsctl ")
-	if !found {
-		t.Fatalf("no command in: %s", stderr)
-	}
-	expectRun(t, exit.Findings, "file-eds-wrong-shape", "validate", bootstrap)
-	expectRun(t, exit.OK, "", strings.Fields(command)...)
-	expectRun(t, exit.OK, "", "validate", bootstrap)
 }

@@ -133,8 +133,8 @@ func TestFailureBesideReportFiles(t *testing.T) {
 		{[]string{"status", in.proxy, "--against", in.server}, 1, false},
 		{[]string{"why", in.rejected}, 1, false},
 	} {
-		file := saveIn(t, t.TempDir(), "report.json", "earlier")
-		_, stderr, _ := runMain(t, append(tt.args, "-o", file)...)
+		file := saveIn(t, t.TempDir(), "report", "earlier")
+		_, stderr, _ := runMain(t, append(tt.args, "-o", "json="+file)...)
 		report, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

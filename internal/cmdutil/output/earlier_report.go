@@ -23,24 +23,26 @@ var reportStart = regexp.MustCompile(`^(` + strings.Join([]string{
 	`\[\s*\{\s*"description":(?s:.{0,1000})"check_name":`,
 	`### edsctl `,
 	`name,file,client,`,
+	`NAME +VERSION +PRIORITY `,
 	`(PASS|REVIEW|FAIL): `,
 }, "|") + `)`)
 
-// reportLine matches a key of the reports in YAML, which are sorted, and the last line of the text of validate.
-var reportLine = regexp.MustCompile(`(?m)^(format_version: "1"$|Checked \d+ .* in \d+ files?[:.])`)
+// reportLine matches the keys of a report in YAML, which are sorted, and the last line of the text of validate.
+var reportLine = regexp.MustCompile(`(?m)^(format_version: "1"\n(.*\n)*(results|sweeps):|Checked \d+ .* in \d+ files?[:.])`)
 
 func isReport(data []byte) bool { return reportStart.Match(data) || reportLine.Match(data) }
 
 // textForPeople matches the tables and the Markdown that have no fixed start. A comment could quote them, so they do not permit
 // a report to replace a file.
 var textForPeople = regexp.MustCompile(`^(\*\*)?(` + strings.Join([]string{
-	`(.*\n){0,3}.*\(.*, (Envoy|gRPC|grpc-)[^,\n]*, [a-z\\_]+[,)]`, // simulate names the client and the policy
+	`(.*\n){0,3}.* \(\S*[.:]\S*, (Envoy|gRPC|grpc-)[a-zA-Z -]*, [a-z\\_]+[,)]`, // simulate names the client and the policy
 	`.*: (Envoy|gRPC) rejects this `,
 	`Incomplete: \d+ `,
 	`.* of \d+ (clusters|assignments)\b.*\n\n[| ]*cluster  ?`,
 	`.*  \d+ changes?\n  [-+~] `,    // diff
 	`.* \[[a-z_-]+\]\n  evidence: `, // why
-	`PROXY +NODE `,                  // status
+	`no cause found|No changes\.\n`,
+	`PROXY +NODE `, // status
 	`::(error|warning|notice) .*title=`,
 }, "|") + `)`)
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/fserror"
@@ -31,6 +32,9 @@ type Replacement struct {
 	Advice []string
 }
 
+// templatedName captures a cluster_name that a template fills in, and that therefore does not load as a string.
+var templatedName = regexp.MustCompile(`(?m)^[^#\n]*\bcluster(?:_n|N)ame: *(\{\{.*?\}\})`)
+
 // Check refuses to replace a file that holds more than the document, or something else.
 func (r Replacement) Check(env *console.Process) error {
 	if !IsRegularFile(r.File) {
@@ -48,6 +52,11 @@ func (r Replacement) Check(env *console.Process) error {
 	old, oldNames := contentOf(r.File, data, r.Written)
 	if old == Blank {
 		return nil
+	}
+	for _, m := range templatedName.FindAllSubmatch(data, -1) {
+		if !bytes.Contains(r.Data, m[1]) {
+			oldNames = append(oldNames, string(m[1]))
+		}
 	}
 	if !slices.Contains(r.Own, old) {
 		if content, _ := contentOf(r.File, r.Data, r.Written); old != content || old == Unrelated {

@@ -29,8 +29,8 @@ type Redirect struct {
 	force   bool
 	endless bool // the command runs until it is stopped, so its file is written line by line
 	// Review may refuse to write Envoy configuration to the file.
-	Review func(ctx context.Context, env *console.Process, r Replacement) error
-	// FollowsSource is that of Replacement. The command may set it while it runs.
+	Review func(ctx context.Context, env *console.Process, r Replacement, isForced bool) error
+	// FollowsSource says that the document has all that its source has. The command may set it while it runs.
 	FollowsSource bool
 }
 
@@ -119,7 +119,7 @@ func ApplyRedirect(cmd *cobra.Command, env *console.Process) {
 			return err // an incomplete document does not replace the file
 		}
 
-		if isDocument(*r.Format) && !r.force {
+		if isDocument(*r.Format) {
 			if refusal := r.check(cmd.Context(), env, document.Bytes()); refusal != nil {
 				return errors.Join(err, refusal)
 			}
@@ -130,9 +130,9 @@ func ApplyRedirect(cmd *cobra.Command, env *console.Process) {
 
 func (r *Redirect) check(ctx context.Context, env *console.Process, document []byte) error {
 	replacement := Replacement{
-		File: r.file, Data: document, Written: eds.Options{Format: eds.Format(*r.Format)}, Own: []Content{Assignments, Dump}, FollowsSource: r.FollowsSource,
+		File: r.file, Data: document, Written: eds.Options{Format: eds.Format(*r.Format)}, Own: []Content{Assignments}, FollowsSource: r.FollowsSource,
 	}
-	if err := r.Review(ctx, env, replacement); err != nil {
+	if err := r.Review(ctx, env, replacement, r.force); err != nil || r.force {
 		return err
 	}
 	return replacement.Check(env)

@@ -123,7 +123,7 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 // sources are the inputs of a conversion.
 type sources struct {
 	files        []convert.Input
-	hasDirectory bool // or a glob, whose files may come and go
+	hasDirectory bool // whose files may come and go
 }
 
 // readConversion reads the files of the arguments.
@@ -137,6 +137,11 @@ func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions,
 	if err != nil {
 		return in, err
 	}
+	in.hasDirectory = slices.ContainsFunc(args, func(arg string) bool {
+		info, err := os.Stat(arg)
+		return err == nil && info.IsDir()
+	})
+
 	var errs []error
 	for _, file := range files {
 		loaded := ws.Read(ctx, file)
@@ -149,7 +154,6 @@ func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions,
 		}
 		loaded.Resources = withoutFollowed(loaded.Resources)
 		in.files = append(in.files, convert.Input{File: loaded.File, Data: loaded.Data})
-		in.hasDirectory = in.hasDirectory || !file.Named
 	}
 	if err := errors.Join(errs...); err != nil {
 		return in, err

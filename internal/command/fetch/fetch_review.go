@@ -15,7 +15,7 @@ import (
 
 // checkShape refuses a document that the bootstrap of its file cannot load. Its hosts are not judged, because it is a record of
 // what was served.
-func checkShape(ctx context.Context, env *console.Process, r output.Replacement) error {
+func checkShape(ctx context.Context, env *console.Process, r output.Replacement, isForced bool) error {
 	loader, err := editing.FindReferrer(ctx, env, r.File, r.Data)
 	if loader == nil {
 		return err
@@ -24,6 +24,10 @@ func checkShape(ctx context.Context, env *console.Process, r output.Replacement)
 	// Binary protobuf does not state its type, so the bootstrap may take another message for a response.
 	hasOtherShape := func(a *eds.Resource) bool { return a.Shape != loader.Shape }
 	if !loader.IsMisshapen && !slices.ContainsFunc(eds.NewLoader(r.Written).Load(r.File, r.Data, true).Resources, hasOtherShape) {
+		return nil
+	}
+	if isForced {
+		console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape", loader.File, r.File)
 		return nil
 	}
 	return editing.RefusalError(r.File, &rewrite.Refusal{

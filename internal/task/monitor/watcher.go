@@ -52,7 +52,7 @@ type Watcher struct {
 	skipsInline bool                       // Until ignores a cluster, because it has no EDS and was not named
 	updates     int
 	polled      bool             // the events come from a running client, which has accepted whatever it holds
-	outage      map[failure]bool // those that were reported since the last connection
+	outage      map[failure]bool // the reasons that were reported since the connection was lost; nil while it is up
 }
 
 // state is what is known about one name.
