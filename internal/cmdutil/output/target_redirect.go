@@ -132,6 +132,9 @@ func (r *Redirect) check(ctx context.Context, env *console.Process, document []b
 	replacement := Replacement{
 		File: r.file, Data: document, Written: eds.Options{Format: eds.Format(*r.Format)}, Own: []Content{Assignments}, FollowsSource: r.FollowsSource,
 	}
+	if r.FollowsSource {
+		replacement.Own = append(replacement.Own, Dump)
+	}
 	if err := r.Review(ctx, env, replacement, r.force); err != nil || r.force {
 		return err
 	}
