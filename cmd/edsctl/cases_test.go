@@ -213,12 +213,12 @@ func part(s, suffix string) string {
 	return ""
 }
 
-// firstValidate is the flags of the first validate command.
+// firstValidate is the flags of the first validate command. The cases record what grpc-go does.
 func firstValidate(commands string) []string {
 	for _, c := range strings.Split(commands, ";") {
 		c = regexp.MustCompile(`\(.*?\)`).ReplaceAllString(c, "")
 		if rest, ok := strings.CutPrefix(strings.TrimSpace(c), "edsctl validate"); ok {
-			return strings.Fields(rest)
+			return strings.Fields(strings.NewReplacer("--client grpc", "--client grpc-go", "--client all", "--client envoy,grpc-go").Replace(rest))
 		}
 	}
 	return nil

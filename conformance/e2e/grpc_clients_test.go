@@ -7,7 +7,6 @@ import (
 	"net"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -88,19 +87,19 @@ func TestGRPCClients(t *testing.T) {
 	}
 }
 
-// checkPrediction checks that validate gives grpc-go's verdict and, if that accepts, warns about exactly the others that reject.
+// checkPrediction checks that validate gives the verdicts of grpc-go and C-core, and that it does not pass in silence what grpc-js rejects.
 func checkPrediction(t *testing.T, file, rejectedBy string) {
 	t.Helper()
-	r := edsctl(t, "validate", "--client", "grpc", "--source", "sotw", file)
-	if strings.HasPrefix(rejectedBy, "go") {
-		r.want(t, 1)
-		return
-	}
-	warnings := strings.Join(regexp.MustCompile(`warning: .*\[grpc-not-portable\]`).FindAllString(r.stdout, -1), "\n")
-	for _, client := range []string{"C-core", "grpc-js"} {
-		if strings.Contains(warnings, client) != strings.Contains(rejectedBy, client) {
-			t.Errorf("%s is rejected by %q, but validate warns: %s", filepath.Base(file), rejectedBy, warnings)
+	for client, name := range map[string]string{"grpc-go": "go", "grpc-core": "C-core"} {
+		r := edsctl(t, "validate", "--client", client, "--source", "sotw", file)
+		if strings.Contains(r.stdout, "gRPC rejects it") != strings.Contains(rejectedBy, name) {
+			t.Errorf("%s is rejected by %q, but validate says for %s: %s", filepath.Base(file), rejectedBy, client, r.stdout)
 		}
+	}
+
+	r := edsctl(t, "validate", "--client", "grpc", "--source", "sotw", file)
+	if r.code == 0 && strings.Contains(r.stdout, "[grpc-not-portable]") != strings.Contains(rejectedBy, "grpc-js") {
+		t.Errorf("%s is rejected by %q, but validate says: %s", filepath.Base(file), rejectedBy, r.stdout)
 	}
 }
 

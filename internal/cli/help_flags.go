@@ -16,7 +16,7 @@ func everydayFlags(command string) []briefFlag {
 	var (
 		output     = briefFlag{"output FORMAT", "VALUES"}
 		outputFile = briefFlag{"output-file FILE", "write to this file instead of standard output"}
-		client     = briefFlag{"client CLIENT", "check for this client: VALUES"}
+		client     = briefFlag{"client CLIENT", "VALUES"}
 		cluster    = briefFlag{"cluster FILE", "read the assignment's cluster from this file"}
 		route      = briefFlag{"route HOST/PATH", "follow a request from the listener to the hosts"}
 		bootstrap  = briefFlag{"bootstrap FILE", "take the server and the node from this bootstrap"}

@@ -15,11 +15,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/diag"
 )
-
-// grpcVersion is the release of grpc-go that the rules describe.
-const grpcVersion = "1.86"
 
 func newVersionCmd(env *console.Process) *cobra.Command {
 	var outputs []output.Target
@@ -38,6 +37,7 @@ func newVersionCmd(env *console.Process) *cobra.Command {
 }
 
 func printVersion(w io.Writer, format string, v console.Version) error {
+	grpc := grpclib.Versions()
 	if format == "json" {
 		enc := json.NewEncoder(w)
 		enc.SetIndent("", "  ")
@@ -50,13 +50,19 @@ func printVersion(w io.Writer, format string, v console.Version) error {
 			Platform      string   `json:"platform"`
 			Envoy         []string `json:"envoy"`
 			GRPC          string   `json:"grpc"`
-		}{"1", v.Number, v.Commit, v.Date, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH, fileflags.EnvoyVersions(), grpcVersion})
+			GRPCJava      string   `json:"grpc_java"`
+			GRPCCore      string   `json:"grpc_core"`
+		}{
+			"1", v.Number, v.Commit, v.Date, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH, fileflags.EnvoyVersions(),
+			grpc[diag.GRPCGo], grpc[diag.GRPCJava], grpc[diag.GRPCCore],
+		})
 	}
 	commit := ""
 	if v.Commit != "" {
 		commit = fmt.Sprintf("commit %.8s, ", v.Commit)
 	}
-	_, err := fmt.Fprintf(w, "edsctl %s (%sEnvoy 1.%d to 1.%d, grpc-go %s)\n", v.Number, commit, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy, grpcVersion)
+	_, err := fmt.Fprintf(w, "edsctl %s (%sEnvoy 1.%d to 1.%d, grpc-go %s, grpc-java %s, grpc-core %s)\n",
+		v.Number, commit, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy, grpc[diag.GRPCGo], grpc[diag.GRPCJava], grpc[diag.GRPCCore])
 	return err
 }
 

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -33,8 +34,9 @@ const (
 	maxSNI             = 255
 )
 
-// ReadGRPCSecurity reads the transport_socket of a cluster; on tells whether an environment variable of gRPC is "true".
-func ReadGRPCSecurity(c *Cluster, on func(variable string) bool) GRPCSecurity {
+// ReadGRPCSecurity reads the transport_socket of a cluster as a client does.
+func ReadGRPCSecurity(c *Cluster, client grpclib.Client) GRPCSecurity {
+	on := client.Env.Enables
 	socket, at := c.Message.GetTransportSocket(), diag.Path{}.Field("cluster.transport_socket")
 	if socket.GetTypedConfig().GetTypeUrl() == http11Proxy && on("GRPC_EXPERIMENTAL_XDS_HTTP_CONNECT") {
 		var proxy proxyv3.Http11ProxyUpstreamTransport
@@ -49,7 +51,8 @@ func ReadGRPCSecurity(c *Cluster, on func(variable string) bool) GRPCSecurity {
 	var tls tlsv3.UpstreamTlsContext
 	url, err := socket.GetTypedConfig().GetTypeUrl(), socket.GetTypedConfig().UnmarshalTo(&tls)
 	common := tls.GetCommonTlsContext()
-	certs := certificatesOf(common, on("GRPC_EXPERIMENTAL_XDS_SYSTEM_ROOT_CERTS"))
+	certs := certificatesOf(common, client)
+	isMisnamed := socket.GetName() != "envoy.transport_sockets.tls" && !client.Has(grpclib.FindsTypesByMessage)
 
 	const inCommon = "typed_config.common_tls_context"
 	var unreadable string
@@ -57,7 +60,7 @@ func ReadGRPCSecurity(c *Cluster, on func(variable string) bool) GRPCSecurity {
 		unreadable = policy.GRPCError(err)
 	}
 	fault := firstFault(
-		tlsFault{socket.GetName() != "envoy.transport_sockets.tls", "name", "transport_socket field has unexpected name: " + socket.GetName()},
+		tlsFault{isMisnamed, "name", "transport_socket field has unexpected name: " + socket.GetName()},
 		tlsFault{url != upstreamTLSContext, "typed_config", fmt.Sprintf("transport_socket missing typed_config or wrong type_url: %q", url)},
 		tlsFault{err != nil, "typed_config", "failed to unmarshal UpstreamTlsContext in CDS response: " + unreadable},
 		tlsFault{common == nil, "typed_config", "UpstreamTlsContext in CDS response does not contain a CommonTlsContext"},
@@ -107,11 +110,15 @@ type certificates struct {
 // deprecated set counts if the current one is empty or faulty.
 //
 //nolint:staticcheck // grpc-go reads deprecated fields
-func certificatesOf(common *tlsv3.CommonTlsContext, allowSystemRoots bool) certificates {
+func certificatesOf(common *tlsv3.CommonTlsContext, client grpclib.Client) certificates {
+	allowSystemRoots := client.Has(grpclib.HasSystemRoots) || client.Env.Enables("GRPC_EXPERIMENTAL_XDS_SYSTEM_ROOT_CERTS")
 	combined := common.GetCombinedValidationContext()
 	validation := cmp.Or(common.GetValidationContext(), combined.GetDefaultValidationContext())
 	root, identity := validation.GetCaCertificateProviderInstance(), common.GetTlsCertificateProviderInstance()
-	oldRoot := cmp.Or(common.GetValidationContextCertificateProviderInstance(), combined.GetValidationContextCertificateProviderInstance())
+	oldRoot := combined.GetValidationContextCertificateProviderInstance()
+	if !client.Has(grpclib.LacksOldestCAField) {
+		oldRoot = cmp.Or(common.GetValidationContextCertificateProviderInstance(), oldRoot)
+	}
 	systemRoots := root == nil && allowSystemRoots && validation.GetSystemRootCerts() != nil
 
 	var field string // the member of the oneof that is set
@@ -134,16 +141,23 @@ func certificatesOf(common *tlsv3.CommonTlsContext, allowSystemRoots bool) certi
 		noRoot = "expected fields ca_certificate_provider_instance and system_root_certs are missing"
 	}
 	badName := matcherFault(validation.GetMatchSubjectAltNames())
+	unsupported := firstFault(
+		unsupportedField(len(validation.GetVerifyCertificateSpki()) > 0, "verify_certificate_spki"),
+		unsupportedField(len(validation.GetVerifyCertificateHash()) > 0, "verify_certificate_hash"),
+		unsupportedField(validation.GetRequireSignedCertificateTimestamp().GetValue(), "require_signed_certificate_timestamp"),
+		unsupportedField(validation.GetCrl() != nil, "crl"),
+		unsupportedField(validation.GetCustomValidatorConfig() != nil, "custom_validator_config"),
+	)
+	if unsupported.found && client.Has(grpclib.ChecksValidationContext) {
+		return certificates{fault: unsupported.below(field)}
+	}
+
 	fault := firstFault(
 		withoutProvider(len(common.GetTlsCertificates()), "tls_certificates"),
 		withoutProvider(len(common.GetTlsCertificateSdsSecretConfigs()), "tls_certificate_sds_secret_configs"),
 		firstFault(
 			wrongType(validation != nil),
-			unsupportedField(len(validation.GetVerifyCertificateSpki()) > 0, "verify_certificate_spki"),
-			unsupportedField(len(validation.GetVerifyCertificateHash()) > 0, "verify_certificate_hash"),
-			unsupportedField(validation.GetRequireSignedCertificateTimestamp().GetValue(), "require_signed_certificate_timestamp"),
-			unsupportedField(validation.GetCrl() != nil, "crl"),
-			unsupportedField(validation.GetCustomValidatorConfig() != nil, "custom_validator_config"),
+			unsupported,
 			tlsFault{field != "" && root == nil && !systemRoots, "", noRoot + inCommonContext},
 			badName,
 		).below(field),

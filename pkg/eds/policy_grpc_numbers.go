@@ -3,19 +3,20 @@ package eds
 import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/document"
 )
 
 // GRPCPolicy is GRPCPolicy of the cluster's message. Envoy reads fractions and large integers in the YAML of a Struct as
 // strings; to gRPC a control plane sends the numbers that they are.
-func (c *Cluster) GRPCPolicy() policy.Config {
+func (c *Cluster) GRPCPolicy(client grpclib.Client) policy.Config {
 	m := c.Message
 	if c.grpcPolicy == nil {
-		return policy.ForGRPC(m)
+		return policy.ForGRPC(client, m)
 	}
-	return policy.ForGRPC(&clusterv3.Cluster{
-		LbPolicy: m.GetLbPolicy(), LbConfig: m.GetLbConfig(), LoadBalancingPolicy: c.grpcPolicy,
+	return policy.ForGRPC(client, &clusterv3.Cluster{
+		ClusterDiscoveryType: m.GetClusterDiscoveryType(), LbPolicy: m.GetLbPolicy(), LbConfig: m.GetLbConfig(), LoadBalancingPolicy: c.grpcPolicy,
 	})
 }
 

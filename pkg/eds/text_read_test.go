@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -89,12 +90,12 @@ func TestTextUnlinked(t *testing.T) {
 		{"common_tls_context: {tls_certificates: [{}]}", "common_tls_context { tls_certificates: [{}] }"},
 		{"common_tls_context: {combined_validation_context: {default_validation_context: {verify_certificate_hash: [a]}}}", `common_tls_context { combined_validation_context { default_validation_context { verify_certificate_hash: "a" } } }`},
 	}
-	on := func(string) bool { return true }
+	client := grpclib.Client{Env: func(string) string { return "true" }}
 	for _, tt := range tests {
 		yaml := "name: a\nload_assignment: {cluster_name: a}\ntransport_socket: {name: envoy.transport_sockets.tls, typed_config: {\"@type\": type.googleapis.com/" + tls + ", " + tt.yaml + "}}\n"
 		text := "name: \"a\" load_assignment { cluster_name: \"a\" } transport_socket { name: \"envoy.transport_sockets.tls\" typed_config { [type.googleapis.com/" + tls + "] { " + tt.text + " } } }"
-		want := ReadGRPCSecurity(NewLoader(Options{}).Load("a.yaml", []byte(yaml), true).Resources[0].Cluster, on)
-		got := ReadGRPCSecurity(NewLoader(Options{}).Load("a.pb_text", []byte(text), true).Resources[0].Cluster, on)
+		want := ReadGRPCSecurity(NewLoader(Options{}).Load("a.yaml", []byte(yaml), true).Resources[0].Cluster, client)
+		got := ReadGRPCSecurity(NewLoader(Options{}).Load("a.pb_text", []byte(text), true).Resources[0].Cluster, client)
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", tt.text, got, want)
 		}

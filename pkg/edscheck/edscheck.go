@@ -32,6 +32,8 @@ import (
 // Options describe the client that receives an assignment. The zero value is the newest Envoy with a default EDS cluster.
 type Options struct {
 	Client diag.Client
+	// Libraries are those that diag.GRPC stands for, such as diag.AllLibraries. The default is grpc-go.
+	Libraries diag.Libraries
 	// Cluster is the cluster that asks for the assignment. The snapshot functions use the snapshot's clusters instead.
 	Cluster *clusterv3.Cluster
 	// EnvoyVersion is a minor version, such as 39 for Envoy 1.39. The default is the newest that edsctl knows.
@@ -41,14 +43,17 @@ type Options struct {
 	// AsDocumented stands for a client that implements all of the original API: several drop categories, named endpoints and
 	// disable_overprovisioning. A known cluster still decides whether locality weights count.
 	AsDocumented bool
-	// WhatIf holds further inputs of a simulation, such as failed endpoints or the caller's locality. Its Judge, EnvoyVersion
-	// and Getenv fields are replaced.
+	// WhatIf holds further inputs of a simulation, such as failed endpoints or the caller's locality. Its Judge, Libraries,
+	// EnvoyVersion and Getenv fields are replaced.
 	WhatIf *simulate.Options
 }
 
 func (o Options) check() error {
 	if !slices.Contains(diag.Clients[:], o.Client) {
 		return fmt.Errorf("unknown client %d: must be diag.Envoy or diag.GRPC", o.Client)
+	}
+	if o.Libraries&^diag.AllLibraries != 0 {
+		return fmt.Errorf("unknown libraries %d: use diag.LibrariesOf or diag.AllLibraries", o.Libraries)
 	}
 	if v := o.EnvoyVersion; v != 0 && (v < envoyapi.OldestEnvoy || v > envoyapi.NewestEnvoy) {
 		return fmt.Errorf("unknown Envoy version %d: must be a minor version from %d to %d", v, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy)
@@ -57,7 +62,7 @@ func (o Options) check() error {
 }
 
 func (o Options) validation() validate.Options {
-	return validate.Options{Clients: []diag.Client{o.Client}, EnvoyVersion: o.EnvoyVersion, Getenv: o.Getenv, AsDocumented: o.AsDocumented}
+	return validate.Options{Clients: []diag.Client{o.Client}, Libraries: o.Libraries, EnvoyVersion: o.EnvoyVersion, Getenv: o.Getenv, AsDocumented: o.AsDocumented}
 }
 
 func (o Options) loader() *eds.Loader {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/internal/model/failover"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -200,7 +201,9 @@ func (c *composite) sendToGRPCAggregate(u *upstream, t Target) error {
 		return nil
 	}
 
-	c.result.note("aggregate-policy", "grpc-go uses the load balancing policy of aggregate cluster %s for all members; gRPC for C++ and Java uses each member's own", u.name)
+	if client := c.o.grpc(); !client.Has(grpclib.UsesMemberPolicies) {
+		c.result.note("aggregate-policy", "%s uses the load balancing policy of aggregate cluster %s for all members", client.Library, u.name)
+	}
 	for i, m := range members {
 		last := i == len(members)-1
 		if !c.hasAssignment(m) && !last {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 )
 
 // arrival is a share of the requests that reach a cluster in the same way. The zero value stands for HTTP requests that
@@ -58,14 +59,21 @@ func (s *run) showAggregateLoads(in *envoy.Input, e *envoy.Result) {
 	}
 }
 
-// grpcPolicy of a member of an aggregate cluster is that of the aggregate, but for the circuit breaker.
-func (s *run) grpcPolicy() grpc.Policy {
-	source := s.cluster()
-	if s.arrival.aggregate != nil && s.o.Policy == "" {
-		source = s.arrival.aggregate
+// grpcPolicySource is the cluster whose policy gRPC uses. For a member of an aggregate cluster, that depends on the library.
+func (s *run) grpcPolicySource() *clusterv3.Cluster {
+	if s.arrival.aggregate != nil && s.o.Policy == "" && !s.o.grpc().Has(grpclib.UsesMemberPolicies) {
+		return s.arrival.aggregate
 	}
-	policy := grpcPolicy(source, readGRPCEnv(s.o.Getenv))
+	return s.cluster()
+}
+
+func (s *run) grpcPolicy() grpc.Policy {
+	client := s.o.grpc()
+	policy := grpcPolicy(s.grpcPolicySource(), client)
 	policy.MaxRequests = maxRequests(s.cluster())
+	if failure, found := client.FailureOf(s.cluster()); found {
+		policy.Failure = failure.Reason
+	}
 	return policy
 }
 

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -93,7 +94,7 @@ func hasPolicy(r *eds.Resource, wanted string, client diag.Client) bool {
 	if r.Cluster == nil || r.Cluster.Message == nil {
 		return false
 	}
-	config, other := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy), policy.ForGRPC(r.Cluster.Message)
+	config, other := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy), policy.ForGRPC(grpclib.Client{}, r.Cluster.Message)
 	if client == diag.GRPC {
 		config, other = other, config
 	}

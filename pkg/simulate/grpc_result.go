@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -97,14 +98,17 @@ func grpcEndpoints(cla *endpointv3.ClusterLoadAssignment, a *grpc.Assignment, g 
 				Address: e.Addresses[0].Text, Hostname: proto.GetEndpoint().GetHostname(), Path: endpointPath(i, j),
 				Priority: l.Priority, Locality: id, Health: proto.GetHealthStatus().String(), Class: grpcClass(l, e),
 				Weight: max(e.Weight, 1), Share: g.Endpoints[i][j], Why: explain.why(i, j), Group: i, Index: j,
-				IdleReason: grpcIdleReason(g.Reasons[i][j], proto),
+				IdleReason: grpcIdleReason(g.Reasons[i][j], l, proto),
 			})
 		}
 	}
 	return out
 }
 
-func grpcIdleReason(reason grpc.Reason, e *endpointv3.LbEndpoint) string {
+func grpcIdleReason(reason grpc.Reason, l *grpc.Locality, e *endpointv3.LbEndpoint) string {
+	if l.Skipped != "" {
+		return "locality skipped"
+	}
 	if reason == grpc.Health {
 		return strings.ToLower(e.GetHealthStatus().String())
 	}
@@ -202,7 +206,7 @@ func (x *grpcExplainer) text(group int, reason grpc.Reason) string {
 	case grpc.Health:
 		return "gRPC uses HEALTHY and UNKNOWN endpoints only"
 	case grpc.LocalityWeight:
-		return "gRPC ignores localities without a weight"
+		return cmp.Or(x.a.Localities[group].Skipped, "gRPC ignores localities without a weight")
 	case grpc.InactivePriority:
 		return fmt.Sprintf("priority %d receives all RPCs", x.g.Priorities[x.g.Active].Number)
 	case grpc.Unreachable:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
 )
 
@@ -20,10 +21,13 @@ func (s *run) grpc() {
 	if s.o.setsAge() {
 		s.result.note("no-effect", "--age has no effect for gRPC: slow start is modelled for Envoy only")
 	}
-	s.noteLoadReports(new(policy.ForGRPC(s.cluster())))
+	s.noteLoadReports(new(policy.ForGRPC(s.o.grpc(), s.cluster())))
 	s.result.fillGRPC(s.assignment(), a, g)
 	s.result.ZoneAware.Reason = "gRPC has no zone-aware routing"
 	if g.Ring != nil {
+		if client := s.o.grpc(); client.Has(grpclib.HasOwnRing) {
+			s.result.note("library-ring", "%s lays out a ring of its own, so its shares may differ by a few points, and a key may go to another endpoint", client.Library)
+		}
 		s.result.Method = string(envoy.HashSpace)
 		s.result.hashNames = grpcHashNames(a)
 		first := firstIndices(a)
@@ -44,7 +48,7 @@ func (s *run) grpc() {
 }
 
 func (s *run) grpcModel() (*grpc.Assignment, *grpc.Result) {
-	a := grpcAssignment(s.result.cla, readGRPCEnv(s.o.Getenv), s.reachable)
+	a := grpcAssignment(s.result.cla, s.o.grpc(), s.reachable)
 	if s.kind == kindLogicalDNS {
 		a = logicalDNSAssignment(a)
 	}

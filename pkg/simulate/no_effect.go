@@ -23,7 +23,7 @@ func (s *run) noteIneffective(loaded *eds.Resource) {
 	}
 	config := policy.ForEnvoy(s.cluster(), s.version())
 	if s.client == diag.GRPC {
-		config = policy.ForGRPC(cmp.Or(s.arrival.aggregate, s.cluster()))
+		config = policy.ForGRPC(s.o.grpc(), s.grpcPolicySource())
 	}
 	s.noteIgnoredWeights()
 	s.noteOverprovisioning(loaded)

@@ -36,6 +36,8 @@ type Options struct {
 	Force bool
 	// Getenv reads gRPC's environment variables; nil is an empty environment.
 	Getenv func(string) string
+	// Libraries are those that gRPC stands for; by default, grpc-go. The shares are those of the first. See Result.Others.
+	Libraries diag.Libraries
 	// Advice is added to the notes that more input would resolve.
 	Advice diag.Advice
 

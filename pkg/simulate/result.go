@@ -71,6 +71,9 @@ type Result struct {
 	Failures []Failure `json:"failures,omitzero"` // worst first
 	Capacity *Capacity `json:"capacity,omitempty"`
 
+	// Others are the results of the further libraries of Options.Libraries whose shares differ. Their Client is the library.
+	Others []*Result `json:"-"`
+
 	// LocalityWeighted is the result if the cluster uses locality weights. The simulate command sets it when the cluster is
 	// not in the input and the shares differ.
 	LocalityWeighted *Result `json:"locality_weighted,omitempty"`

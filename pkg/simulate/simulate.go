@@ -21,10 +21,12 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 	if o == nil {
 		o = &Options{}
 	}
-	if r.IsAggregate() {
-		return fromAggregate(r, client, o)
-	}
-	return (&run{o: o, client: client}).simulate(r)
+	return forLibraries(client, o, func(o *Options) (*Result, error) {
+		if r.IsAggregate() {
+			return fromAggregate(r, client, o)
+		}
+		return (&run{o: o, client: client}).simulate(r)
+	})
 }
 
 // simulate is the entry of every simulation of one assignment.
@@ -163,7 +165,7 @@ func clusterOf(r *eds.Resource) *clusterv3.Cluster {
 // when the client finds none.
 func (s *run) policyName() string {
 	if s.client == diag.GRPC {
-		if config := policy.ForGRPC(s.cluster()); config.Picker().Name == "" || config.Picker().Name == "wrr_locality" {
+		if config := policy.ForGRPC(s.o.grpc(), s.cluster()); config.Picker().Name == "" || config.Picker().Name == "wrr_locality" {
 			return ""
 		}
 		return string(s.grpcPolicy().Kind)

@@ -35,6 +35,8 @@ type Split struct {
 
 	// Filters names the filters that the requests pass, and that are assumed neither to answer nor to reroute them.
 	Filters []string
+	// Others are the splits of the further libraries of gRPC that route the requests differently.
+	Others []LibrarySplit
 
 	Notes diag.Notes
 	Steps []Step
@@ -103,7 +105,10 @@ func FromSplit(split *Split, client diag.Client, o *Options) (*Result, error) {
 	if split.SubsetsOf != nil && len(split.Targets) > 0 {
 		return fromSubsets(split, client, o)
 	}
-	return newComposite(split, client, o, &eds.Resource{}).simulate(split.Targets)
+	return forLibraries(client, o, func(o *Options) (*Result, error) {
+		own := split.forLibrary(o.Libraries.First())
+		return newComposite(own, client, o, &eds.Resource{}).simulate(own.Targets)
+	})
 }
 
 // composite is a simulation of several clusters.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/lb"
 	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -214,8 +215,8 @@ func TestGRPCHashPicks(t *testing.T) {
 	for _, tt := range v.Scenarios {
 		t.Run(tt.ID, func(t *testing.T) {
 			cla := message(t, tt.Assignment, &endpointv3.ClusterLoadAssignment{})
-			a := grpcAssignment(cla, readGRPCEnv(nil), (&run{}).reachable)
-			g := grpc.Simulate(a, grpcPolicy(edsCluster(t, tt.Cluster, "EDS"), readGRPCEnv(nil)))
+			a := grpcAssignment(cla, grpclib.Client{}, (&run{}).reachable)
+			g := grpc.Simulate(a, grpcPolicy(edsCluster(t, tt.Cluster, "EDS"), grpclib.Client{}))
 			wrong := 0
 			for i := range tt.Keys.Count {
 				key := fmt.Sprintf(tt.Keys.Format, i)
@@ -340,7 +341,7 @@ func TestGRPCWeightsAndRings(t *testing.T) {
 // onlyPriority makes the endpoints of one priority the only ones that can be reached.
 func onlyPriority(t *testing.T, cla *endpointv3.ClusterLoadAssignment, priority int) *grpc.Assignment {
 	t.Helper()
-	return grpcAssignment(cla, readGRPCEnv(nil), func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint, _ *corev3.Address) bool {
+	return grpcAssignment(cla, grpclib.Client{}, func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint, _ *corev3.Address) bool {
 		return int(g.GetPriority()) == priority
 	})
 }

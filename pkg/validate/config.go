@@ -98,55 +98,21 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	r := config.Entry
 	c, finder := newContext(r, o), eds.NewFinder(r)
 	c.Deployment = o.Deployments.OfConfig(config)
-	build := newProxyBuild(c, config.Message, o)
-	rules := ruler{config: config.Message}
 
 	var decisive decisiveProblems
 	var scoped scopedProblems
 	var doubt *ruled // the first problem for which Envoy may reject the part
-	add := func(p diag.Problem, around bool) {
-		if !build.keep(&p) {
-			return
-		}
-		forGRPC := strings.HasPrefix(p.Rule, "grpc-") || p.Rule == "route-shadowed" || p.MissingCluster != ""
-		if !forGRPC {
-			p.GRPC = diag.Override{Effect: new(diag.None)}
-		}
-		problem, ok := rules.apply(produced{p, true, c})
-		isInScope := !o.AssignmentsOnly || around || p.Rule == "config-path-not-found"
-		if !ok || !isInScope {
-			return
-		}
-
+	run := func(c *lint.Context, emit func(ruled)) { checkConfig(c, config, clusters, o, emit) }
+	forLibraries(c, run, func(problem ruled) {
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
-		if p.MayReject && doubt == nil {
+		if problem.MayReject && doubt == nil {
 			doubt = &problem
 		}
-		if f, ok := finding(&problem, o, forGRPC, finder); ok {
-			emit(f, around)
+		if f, ok := finding(&problem, o, concernsGRPC(&problem.Problem), finder); ok {
+			emit(f, problem.outsideConfig)
 		}
-	}
-
-	var lost []diag.Path
-	for i, p := range slices.Concat(r.Around, r.Problems) {
-		if losesValue(p.Rule) || build.lacks(p) {
-			lost = append(lost, p.Path)
-		}
-		p.FailsRequests = p.FailsRequests && !c.Deployment.IsStub(r.File) // such as an RDS file without routes
-		if p.Rule == admindump.ClusterNotHeld && needsMissingCluster(c, config.Fact) {
-			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
-		}
-		add(p, i < len(r.Around))
-	}
-	slices.SortFunc(lost, comparePaths)
-	if config.Message != nil && !config.Inactive {
-		lint.Config(c, config.Message, clusters, func(p diag.Problem) {
-			if !follows(p.Path, lost) {
-				add(p, false)
-			}
-		})
-	}
+	})
 
 	out := Resource{File: r.File, Start: r.Start(), Name: r.Name, Kind: kindOf(config), Absent: true, APIVersion: r.APIVersion, Source: r.Source}
 	for _, client := range diag.Clients {
@@ -172,6 +138,52 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	}
 	decisive.addCauses(&out, finder)
 	return out
+}
+
+// checkConfig emits the problems of a part of the configuration.
+func checkConfig(c *lint.Context, config *eds.Config, clusters map[string]bool, o Options, emit func(ruled)) {
+	r := config.Entry
+	build := newProxyBuild(c, config.Message, o)
+	rules := ruler{config: config.Message}
+	add := func(p diag.Problem, around bool) {
+		if !build.keep(&p) {
+			return
+		}
+		if !concernsGRPC(&p) {
+			p.GRPC = diag.Override{Effect: new(diag.None)}
+		}
+
+		problem, ok := rules.apply(produced{p, true, c})
+		if isInScope := !o.AssignmentsOnly || around || p.Rule == "config-path-not-found"; ok && isInScope {
+			problem.outsideConfig = around
+			emit(problem)
+		}
+	}
+
+	var lost []diag.Path
+	for i, p := range slices.Concat(r.Around, r.Problems) {
+		if losesValue(p.Rule) || build.lacks(p) {
+			lost = append(lost, p.Path)
+		}
+		p.FailsRequests = p.FailsRequests && !c.Deployment.IsStub(r.File) // such as an RDS file without routes
+		if p.Rule == admindump.ClusterNotHeld && needsMissingCluster(c, config.Fact) {
+			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
+		}
+		add(p, i < len(r.Around))
+	}
+	slices.SortFunc(lost, comparePaths)
+	if config.Message != nil && !config.Inactive {
+		lint.Config(c, config.Message, clusters, func(p diag.Problem) {
+			if !follows(p.Path, lost) {
+				add(p, false)
+			}
+		})
+	}
+}
+
+// concernsGRPC reports whether a problem of a listener or a route configuration can affect gRPC.
+func concernsGRPC(p *diag.Problem) bool {
+	return strings.HasPrefix(p.Rule, "grpc-") || p.Rule == "route-shadowed" || p.MissingCluster != ""
 }
 
 func isForGRPC(m proto.Message, c *lint.Context) bool {

@@ -21,7 +21,7 @@ func finding(r *ruled, o Options, grpcApplies bool, finder *eds.Finder) (found, 
 	}
 	f := diag.Finding{
 		Rule: r.Rule, Severity: severityOf(r, o.Clients), File: fileOf(c, r.Path), Span: r.Span, Resource: c.Resource.Name,
-		Path: r.Path, Message: r.Message, Hint: r.Hint, Clients: r.outcomes, Meant: r.Meant.From(r.Path),
+		Path: r.Path, Message: r.Message, Hint: r.Hint, Clients: r.outcomes, ByLibrary: r.byLibrary, Meant: r.Meant.From(r.Path),
 		RemovedAPI: r.RemovedAPI || slices.Contains(removedAPIRules, r.Rule), MissingCluster: r.MissingCluster, Misread: r.Misread,
 	}
 	if f.Severity < diag.Error && r.isOutage(&o, grpcApplies) {

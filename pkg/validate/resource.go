@@ -13,8 +13,11 @@ import (
 // ruled is a problem with its rule and the outcomes for both clients: what verdicts are made of.
 type ruled struct {
 	produced
-	rule     *lint.Rule
-	outcomes [len(diag.Clients)]diag.Outcome
+	rule      *lint.Rule
+	outcomes  [len(diag.Clients)]diag.Outcome
+	byLibrary []diag.LibraryEffect
+
+	outsideConfig bool // it is about the text around a bootstrap, listener or route configuration
 }
 
 // produced is a problem and whether it is about the text around the resource, which others share.
@@ -61,16 +64,19 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	c := newContext(r, o)
 	grpcApplies := appliesToGRPC(c)
 	finder := eds.NewFinder(r)
-	var rules ruler
 	var decisive decisiveProblems
 	var scoped scopedProblems
 	var ignored ignoredWeights
 	spare := spareness{}
-	produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
-		problem, ok := rules.apply(p)
-		if !ok {
-			return
-		}
+	run := func(c *lint.Context, emit func(ruled)) {
+		var rules ruler
+		produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
+			if problem, ok := rules.apply(p); ok {
+				emit(problem)
+			}
+		})
+	}
+	forLibraries(c, run, func(problem ruled) {
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
 		ignored.consider(&problem)
@@ -118,7 +124,7 @@ func newContext(r *eds.Resource, o Options) *lint.Context {
 	c := &lint.Context{
 		Resource: r, Cluster: r.Cluster, Bootstrap: r.Bootstrap, Source: r.Source, Origin: r.Origin,
 		EnvoyVersion: o.EnvoyVersion, ExpectName: o.ExpectName, UnknownFields: o.UnknownFields, Getenv: o.Getenv, Clients: o.Clients,
-		AssignmentsOnly: o.AssignmentsOnly, VerdictsOnly: o.verdictsOnly, Deployment: o.Deployments.Of(r),
+		Libraries: o.Libraries, AssignmentsOnly: o.AssignmentsOnly, VerdictsOnly: o.verdictsOnly, Deployment: o.Deployments.Of(r),
 	}
 	c.SourceGiven = r.SourceGiven
 	if o.Source != "" && (r.NamedBy == nil || !o.Source.InLoadAssignment()) { // an EDS file is no load_assignment
@@ -190,6 +196,7 @@ func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 	slices.SortFunc(lost, comparePaths)
 	report := func(p diag.Problem) {
 		p = oldapi.Restate(c.Resource, p)
+		c.AdaptToLibrary(&p)
 		if !follows(p.Path, lost) && build.keep(&p) && keepUnderAPI(c.Resource, &p) {
 			emit(produced{Problem: p, in: c})
 		}
@@ -206,9 +213,6 @@ func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 // bootstrap when there is one.
 func aboutSurroundingsOnly(c *lint.Context, e lint.Entry) bool {
 	return !slices.ContainsFunc(e.Rules, func(id string) bool {
-		if id == "grpc-not-portable" { // it needs no cluster, but also checks the policy of one
-			return c.Cluster == nil
-		}
 		switch lint.Lookup(id).Needs {
 		case "source":
 			return false

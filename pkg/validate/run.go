@@ -37,6 +37,9 @@ type Options struct {
 	Cluster       *eds.Cluster             // stands for the cluster around every resource (--cluster)
 	Workers       int                      // resources judged at a time; 0: as many as there are processors
 
+	// Libraries are those that gRPC stands for if it is among the Clients. Otherwise, and by default, it stands for grpc-go.
+	Libraries diag.Libraries
+
 	// MayNotBeForGRPC is set if gRPC is among the Clients only by a guess. What fails only gRPC's calls is then no outage.
 	MayNotBeForGRPC bool
 

@@ -131,8 +131,10 @@ func startIstiodWith(t *testing.T, configs, kubernetes string) (kube.Client, str
 	server := istiod.Start(t, istiod.Options{Mesh: mesh.DefaultMeshConfig(), Configs: entries, Client: client})
 	server.Settle()
 
-	// istiod generates other clusters for gRPC clients.
-	server.Generators["grpc/"+typeurl.ClusterType] = &grpcgen.GrpcConfigGenerator{}
+	// istiod generates other listeners, routes and clusters for gRPC clients.
+	for _, url := range []string{typeurl.ListenerType, typeurl.RouteType, typeurl.ClusterType} {
+		server.Generators["grpc/"+url] = &grpcgen.GrpcConfigGenerator{}
+	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -248,6 +250,17 @@ func TestFetchNames(t *testing.T) {
 			}
 			t.Logf("%s: exit code %d\n%s%s", tt.name, r.code, r.stdout, r.stderr)
 		})
+	}
+}
+
+// TestProxyless checks that every library of gRPC can use what istiod generates for a target.
+func TestProxyless(t *testing.T) {
+	_, addr := startIstiod(t)
+	for _, target := range []string{"shop.example:80", "reviews.default.svc.cluster.local:9080"} {
+		r := run(t, "", "validate", "xds://"+addr+"/"+target, "--plaintext", "--as", "istio-grpc", "--client", "grpc")
+		if r.code != 0 || !strings.Contains(r.stdout, "1 listener, 1 route configuration") || !strings.Contains(r.stdout, "gRPC accepts") {
+			t.Errorf("%s: validate ends with %d:\n%s%s", target, r.code, r.stdout, r.stderr)
+		}
 	}
 }
 

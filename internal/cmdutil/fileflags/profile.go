@@ -47,22 +47,15 @@ type profileFlag struct {
 	value                 *string
 }
 
-// The words that choose clients; "all" is both.
-const clientAll = "all"
-
-// clientValue is the value of --client.
-type clientValue struct{ pflag.Value }
-
-func (v clientValue) Set(s string) error { return v.Value.Set(clientWord(s)) }
-
-// clientWord turns a list of both clients into "all", and leaves any other text as it is.
-func clientWord(text string) string {
-	names := strings.Split(strings.ReplaceAll(strings.ToLower(text), " ", ""), ",")
-	slices.Sort(names)
-	if slices.Equal(names, []string{diag.Envoy.String(), diag.GRPC.String()}) {
-		return clientAll
+// parse returns the value that a setting gives the flag.
+func (f profileFlag) parse(text string) (string, error) {
+	switch {
+	case f.name == "client":
+		return normalizeClients(text)
+	case f.allowed != nil:
+		return flagset.OneOf(text, f.allowed)
 	}
-	return text
+	return text, nil
 }
 
 func (p *Profile) flags() []profileFlag {
@@ -71,7 +64,7 @@ func (p *Profile) flags() []profileFlag {
 		{"input-shape", "", "input shape (detected by default)", []string{"assignment", "list", "response", "delta-response", "any", "resource",
 			"cluster", "cds", "bootstrap", "config-dump", "embedded"}, &p.InputShape},
 		{"api-version", "v3", "API version to assume", []string{"v2", "v3alpha", "v3"}, &p.apiVersion},
-		{"client", "", "client to check for (inferred by default)", []string{diag.Envoy.String(), diag.GRPC.String(), clientAll}, &p.Client},
+		{"client", "", "client to check for, or a list (inferred by default)", clientWords(), &p.Client},
 		{"source", "", "how the assignment reaches Envoy (inferred by default)", []string{"bootstrap", "cds", "file", "sotw", "delta", "rest"}, &p.source},
 		{"cluster-origin", "", "where the EDS cluster is defined (inferred by default)", []string{"bootstrap", "cds"}, &p.origin},
 		{"envoy-version", EnvoyVersions()[0], "Envoy version", EnvoyVersions(), &p.envoyVersion},
@@ -95,7 +88,8 @@ func (p *Profile) Bind(cmd *cobra.Command, names ...string) {
 		flagset.EnumVar(cmd, f.value, f.name, f.byDefault, f.allowed, f.help)
 		if declared := cmd.Flags().Lookup(f.name); f.name == "client" {
 			p.hasClientFlag = true
-			flagset.WrapValue(declared, clientValue{declared.Value})
+			flagset.TakesList(cmd.Flags(), f.name)
+			flagset.WrapValue(declared, clientValue{declared.Value, &p.Client})
 		}
 	}
 	if len(names) == 0 || slices.Contains(names, "custom-type") {
@@ -143,17 +137,11 @@ func (p Profile) With(overrides []config.Override, flags *pflag.FlagSet, flagRul
 				continue
 			}
 			text := strings.Join(setting.Values, ",")
-			if f.name == "client" {
-				text = clientWord(text)
+			word, err := f.parse(text)
+			if err != nil {
+				return p, flagset.FlagValueError(setting.Where, text, err)
 			}
-			if f.allowed != nil {
-				word, err := flagset.OneOf(text, f.allowed)
-				if err != nil {
-					return p, flagset.FlagValueError(setting.Where, text, err)
-				}
-				text = word
-			}
-			*f.value = text
+			*f.value = word
 		}
 		if setting, ok := o.Flags[DocumentedFlag]; ok && canOverride(flags, DocumentedFlag) {
 			text := strings.Join(setting.Values, ",")
@@ -192,17 +180,6 @@ func (p *Profile) ClientOverrides(cmd *cobra.Command, env *console.Process) (fun
 	}, nil
 }
 
-// clients are those that --client selects, or else Envoy.
-func (p *Profile) clients() []diag.Client {
-	switch p.Client {
-	case clientAll:
-		return diag.Clients[:]
-	case diag.GRPC.String():
-		return []diag.Client{diag.GRPC}
-	}
-	return []diag.Client{diag.Envoy}
-}
-
 // SetEnvoyVersion replaces the value of --envoy-version with one of EnvoyVersions.
 func (p *Profile) SetEnvoyVersion(version string) { p.envoyVersion = version }
 
@@ -216,11 +193,12 @@ func (p *Profile) minorVersion() int {
 
 // Resolve converts the flag values to what the workspace needs.
 func (p *Profile) Resolve(getenv func(string) string) workspace.Profile {
+	clients, libraries := SelectedClients(p.Client)
 	return workspace.Profile{
 		Format: eds.Format(p.inputFormat), Shape: eds.Shape(p.InputShape), APIVersion: envoyapi.APIVersion(p.apiVersion),
 		HasDefaultClient: p.hasClientFlag && p.Client == "",
 		Validation: validate.Options{
-			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
+			Clients: clients, Libraries: libraries, Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
 			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.Rules, Getenv: getenv,
 			MaxFindings:     int(*cmp.Or(p.MaxFindings, new(DefaultMaxFindings))),
 			CustomTypes:     p.customTypes,

@@ -174,6 +174,11 @@ const commaAnnotation = "edsctl_commas"
 
 func HasCommas(flags *pflag.FlagSet, names ...string) { annotate(flags, commaAnnotation, names) }
 
+// listAnnotation marks flags whose one value is a list with commas, which a setting may also give as a YAML list.
+const listAnnotation = "edsctl_list"
+
+func TakesList(flags *pflag.FlagSet, names ...string) { annotate(flags, listAnnotation, names) }
+
 // setFlag gives a flag its values; name says where they stand.
 func setFlag(f *pflag.Flag, name string, values []string) error {
 	if f.Name == "output" {
@@ -181,6 +186,9 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 		if values = slices.DeleteFunc(slices.Clone(values), func(v string) bool { return isOtherCommandsFormat(f, v) }); len(values) == 0 {
 			return nil
 		}
+	}
+	if f.Annotations[listAnnotation] != nil {
+		values = []string{strings.Join(values, ",")}
 	}
 	f.Changed = true
 	if slice, ok := f.Value.(pflag.SliceValue); ok {

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/internal/engine/xds"
@@ -184,7 +185,8 @@ func (set *Set) readEach(sources []*source.Source, read func(say *connect.Remark
 			set.gaps = append(set.gaps, in.unanswered)
 		}
 		if in.GRPC && !set.cmd.Flags().Changed("client") {
-			set.client = diag.GRPC.String()
+			_, libraries := fileflags.SelectedClients(set.client)
+			set.client = libraries.String()
 		}
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // proxy is the one Envoy that a run is about.
@@ -147,7 +146,7 @@ func (set *Set) adoptVersion(p *proxy) {
 	}
 
 	set.envoyVersion = version
-	if set.client != diag.GRPC.String() {
+	if !fileflags.SelectsOnlyGRPC(set.client) {
 		fmt.Fprintf(set.env.Stderr, "note: checking for Envoy %s, the proxy's version; before an upgrade, pass --envoy-version\n", version)
 	}
 }

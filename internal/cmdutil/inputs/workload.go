@@ -10,12 +10,12 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/task/fleet"
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -61,7 +61,7 @@ func (o *Options) ResolveWorkload(cmd *cobra.Command, callers istio.Callers) (*i
 	if len(o.Workloads) == 0 && !o.AllWorkloads {
 		return nil, flagset.RefuseFlags(flags, "needs --workload", "zones", "istiod-env")
 	}
-	if o.Client == diag.GRPC.String() {
+	if fileflags.SelectsOnlyGRPC(o.Client) {
 		return nil, exit.Usagef("--workload: the caller is a sidecar; proxyless gRPC (--client grpc) is not covered")
 	}
 	companion, err := istio.FindCompanion()

@@ -16,7 +16,7 @@ import (
 
 // Traffic is what a change does under one client. Shares are those of the simulation; Delta is after minus before.
 type Traffic struct {
-	Client     string           `json:"client"`
+	Client     string           `json:"client"` // envoy, grpc, or a further library of gRPC whose shares differ
 	OldVerdict diag.VerdictKind `json:"old_verdict"`
 	NewVerdict diag.VerdictKind `json:"new_verdict"`
 	OldMessage string           `json:"old_message,omitempty"`
@@ -54,6 +54,8 @@ type Traffic struct {
 	// Before and After hold the complete distributions, including what does not move. Only their shares, verdicts, API versions
 	// and the notes that name the files they used are set.
 	Before, After *simulate.Result `json:"-"`
+
+	others []Traffic // see OfOtherLibraries
 }
 
 // AddNotes appends to Notes.
@@ -95,7 +97,7 @@ func shift(before, after float64) Shift { return Shift{before, after, after - be
 // add puts more on both sides.
 func (s *Shift) add(before, after float64) { *s = shift(s.Before+before, s.After+after) }
 
-// Impact simulates both versions of a pair for a client and adds the difference to the result. Nothing is added when
+// Impact simulates both versions of a pair for a client and adds the difference to the result, followed by OfOtherLibraries. Nothing is added when
 // nothing changed, or when there is only one version. options are those of each side: a resource's verdict depends on how
 // its file is read.
 func (r *Result) Impact(p Pair, client diag.Client, before, after *simulate.Options) error {
@@ -119,7 +121,7 @@ func (r *Result) Impact(p Pair, client diag.Client, before, after *simulate.Opti
 		}
 	}
 	t.weighMissingCluster()
-	r.Traffic = append(r.Traffic, t)
+	r.Traffic = append(append(r.Traffic, t), t.others...)
 	return nil
 }
 
@@ -145,7 +147,22 @@ func (r *Result) simulate(p Pair, client diag.Client, before, after *simulate.Op
 	if keepsOld(p, was, now) {
 		return keptTraffic(client, was, now), nil
 	}
-	return r.traffic(client, was, now), nil
+	t := r.traffic(client, was, now)
+	t.others = OfOtherLibraries(was, now, r.traffic)
+	return t, nil
+}
+
+// OfOtherLibraries compares two results for each further library of gRPC whose shares differ from the first one's in either.
+func OfOtherLibraries(was, now *simulate.Result, compare func(client diag.Client, was, now *simulate.Result) Traffic) (traffic []Traffic) {
+	for _, library := range diag.AllLibraries.Names() {
+		before, after := was.OfClient(library), now.OfClient(library)
+		if after.Accepted() && (before != was || after != now) {
+			t := compare(diag.GRPC, before, after)
+			t.Client, t.Notes = library, nil
+			traffic = append(traffic, t)
+		}
+	}
+	return traffic
 }
 
 // Modes returns the traffic under each locality mode that the input allows, Envoy's default first.
@@ -231,7 +248,7 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	}
 	lines := t.Notes.Format(nil)
 	// A circuit breaker of zero in the old version would read as an outage of the new one.
-	for _, note := range withOneMissingCluster(slices.Concat(comparedNotes(was, "circuit-breaker"), comparedNotes(now))) {
+	for _, note := range withOneMissingCluster(slices.Concat(comparedNotes(was, "circuit-breaker", simulate.CodeLibrariesDiffer), comparedNotes(now))) {
 		if line := note.Format(nil); !slices.Contains(lines, line) {
 			lines = append(lines, line)
 			t.AddNotes(note)

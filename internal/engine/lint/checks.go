@@ -42,5 +42,7 @@ var checks = []Entry{
 	{Rules: grpcAssignmentRules, Check: withGRPCDNS(grpcAssignmentChecks)},
 	{Rules: []string{"grpc-typed-metadata-invalid"}, Check: grpcMetadata},
 	{Rules: []string{ruleGRPCSettingIgnored}, Check: grpcIgnoredInCluster},
+	{Rules: []string{ruleGRPCClusterUnusable}, Check: grpcClusterFailure},
+	{Rules: []string{ruleGRPCDropIncomplete, ruleGRPCLocalityLost}, Check: grpcLibraryChecks},
 	{Rules: []string{"grpc-not-portable"}, Check: grpcPortability},
 }

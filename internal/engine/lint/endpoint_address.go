@@ -22,7 +22,7 @@ func (w *walk) addresses() address {
 	e := w.end.GetEndpoint()
 	main := address{}
 	if e.GetAddress() == nil {
-		w.missing()
+		w.report(missingAddress(w.end, w.at("")))
 	} else {
 		main = w.resolve(e.GetAddress(), func() diag.Path { return w.at("endpoint.address") })
 	}
@@ -34,10 +34,7 @@ func (w *walk) addresses() address {
 	for k, additional := range more {
 		path := func() diag.Path { return w.at("endpoint.additional_addresses").Index(k).Field("address") }
 		if additional.GetAddress() == nil {
-			w.report(diag.Problem{
-				Rule: "additional-address-missing", Path: w.at("endpoint.additional_addresses").Index(k),
-				Message: "an additional_addresses entry has no address", Envoy: EnvoySays(addressMustBeSet + resolverHint),
-			})
+			w.report(missingAdditionalAddress(w.at("endpoint.additional_addresses").Index(k)))
 			continue
 		}
 		a := w.resolve(additional.GetAddress(), path)
@@ -58,21 +55,26 @@ func (w *walk) addresses() address {
 	return main
 }
 
-// missing reports an endpoint without address: "endpoint" or its address is absent, or there is an endpoint_name.
-func (w *walk) missing() {
+// missingAddress is the problem of an endpoint without address: "endpoint" or its address is absent, or there is an endpoint_name.
+func missingAddress(e *endpointv3.LbEndpoint, at diag.Path) diag.Problem {
 	says := EnvoySays(addressMustBeSet + resolverHint)
-	if named, ok := w.end.GetHostIdentifier().(*endpointv3.LbEndpoint_EndpointName); ok {
-		w.report(diag.Problem{
-			Rule: "endpoint-name-not-implemented", Path: w.at("endpoint_name"), Envoy: says,
+	if named, ok := e.GetHostIdentifier().(*endpointv3.LbEndpoint_EndpointName); ok {
+		return diag.Problem{
+			Rule: "endpoint-name-not-implemented", Path: at.Field("endpoint_name"), Envoy: says,
 			Message: fmt.Sprintf("endpoint_name %q is not supported by any client: write the endpoint itself", named.EndpointName),
-		})
-		return
+		}
 	}
-	path := w.at("")
-	if w.end.GetEndpoint() != nil {
-		path = w.at("endpoint")
+	if e.GetEndpoint() != nil {
+		at = at.Field("endpoint")
 	}
-	w.report(diag.Problem{Rule: "endpoint-address-missing", Path: path, Message: "the endpoint has no address", Envoy: says})
+	return diag.Problem{Rule: "endpoint-address-missing", Path: at, Message: "the endpoint has no address", Envoy: says}
+}
+
+func missingAdditionalAddress(at diag.Path) diag.Problem {
+	return diag.Problem{
+		Rule: "additional-address-missing", Path: at,
+		Message: "an additional_addresses entry has no address", Envoy: EnvoySays(addressMustBeSet + resolverHint),
+	}
 }
 
 // resolve reports an address that Envoy refuses, and what is odd about one that it takes.

@@ -10,7 +10,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -55,8 +55,8 @@ type seenAddresses struct {
 	ips       map[netip.AddrPort]place
 	names     map[string]place // pipes, internal addresses and host names
 	texts     map[textAddress]place
-	grpcTakes bool // grpc-go reads the locality that is looked at
-	onlyFirst bool // grpc-go does not read additional addresses
+	client    grpclib.Client
+	grpcTakes bool // it reads the endpoint that is looked at
 }
 
 // seenPlaces are where the clients saw an address first.
@@ -66,7 +66,7 @@ type seenPlaces struct {
 }
 
 func (s *seenAddresses) init(c *Context) {
-	s.onlyFirst = grpcenv.Env(c.Getenv).Disables("GRPC_EXPERIMENTAL_XDS_DUALSTACK_ENDPOINTS")
+	s.client = c.grpc()
 	n := 0
 	for _, g := range c.Resource.Assignment.GetEndpoints() {
 		n += len(g.GetLbEndpoints())
@@ -143,12 +143,19 @@ func see[K comparable](seen *map[K]place, key K, at place) sighting {
 	return sighting{first, found}
 }
 
-// grpc tells where grpc-go has seen the text of an address before (unmarshal_eds.go, parseEndpoints).
+// grpc tells where gRPC has seen an address before. grpc-go compares their texts (unmarshal_eds.go, parseEndpoints).
 func (s *seenAddresses) grpc(a *corev3.Address, at place) sighting {
 	if !s.grpcTakes {
 		return sighting{}
 	}
 	text := textOf(a)
+	if s.client.Has(grpclib.ParsesAddresses) {
+		parsed, isIP := s.client.IP(a)
+		if !isIP {
+			return sighting{}
+		}
+		text.host = parsed.String()
+	}
 	ip, err := netip.ParseAddr(text.host)
 	if err != nil || !ip.Is4() || !sameText(a) {
 		return see(&s.texts, text, at)
@@ -186,20 +193,12 @@ func (w *walk) duplicates(main address) bool {
 		}
 		w.duplicate(w.at("endpoint.address"), main, first, envoy.found, textOf(e.GetAddress()), grpc.found)
 	}
-	for k, additional := range e.GetAdditionalAddresses() {
-		if seen := w.seen.additional(additional.GetAddress(), at); seen.found {
+	for k, additional := range w.seen.client.AdditionalAddresses(w.end) {
+		if seen := w.seen.grpc(additional.GetAddress(), at); seen.found {
 			w.duplicate(w.at("endpoint.additional_addresses").Index(k).Field("address"), address{}, seen.first, false, textOf(additional.GetAddress()), true)
 		}
 	}
 	return envoy.found
-}
-
-// additional tells where grpc-go has seen an additional address before.
-func (s *seenAddresses) additional(a *corev3.Address, at place) sighting {
-	if !s.grpcTakes || s.onlyFirst {
-		return sighting{}
-	}
-	return s.grpc(a, at)
 }
 
 func (w *walk) duplicate(path diag.Path, a address, first place, envoy bool, text textAddress, grpc bool) {

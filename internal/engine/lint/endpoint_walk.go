@@ -55,12 +55,13 @@ func endpointChecks(c *Context, report func(diag.Problem)) {
 	w.hashKeys.init(c)
 	w.sums.init()
 	w.traffic.weights = map[uint32]uint32{}
+	grpc := c.grpc()
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
 		w.group = i
 		w.sums.nextLocality(group.GetPriority())
-		w.seen.grpcTakes = group.GetLoadBalancingWeight().GetValue() != 0
 		for j, end := range group.GetLbEndpoints() {
 			w.index, w.end = j, end
+			w.seen.grpcTakes = grpc.ReadsLocality(group) && grpc.ReadsEndpoint(end)
 			w.endpoint(group.GetPriority())
 		}
 	}

@@ -79,22 +79,23 @@ func (c *Context) EndpointsUsed() bool {
 func (c *Context) Policy(client diag.Client) *policy.Config {
 	if c.policies[client] == nil {
 		switch {
-		case c.Cluster != nil && c.Cluster.Message != nil && client == diag.GRPC:
-			c.policies[client] = new(c.Cluster.GRPCPolicy())
-		case c.Cluster != nil && c.Cluster.Message != nil:
-			c.policies[client] = readPolicy(client, c.Cluster.Message, c.EnvoyVersion)
+		case client == diag.Envoy:
+			c.policies[client] = new(policy.ForEnvoy(c.cluster(), c.EnvoyVersion))
+		case c.cluster() != nil:
+			c.policies[client] = new(c.Cluster.GRPCPolicy(c.grpc()))
 		default:
-			c.policies[client] = readPolicy(client, nil, c.EnvoyVersion)
+			c.policies[client] = new(policy.ForGRPC(c.grpc(), nil))
 		}
 	}
 	return c.policies[client]
 }
 
-func readPolicy(client diag.Client, m *clusterv3.Cluster, envoyVersion int) *policy.Config {
-	if client == diag.Envoy {
-		return new(policy.ForEnvoy(m, envoyVersion))
+// cluster is the message of the cluster around the assignment, or nil.
+func (c *Context) cluster() *clusterv3.Cluster {
+	if c.Cluster == nil {
+		return nil
 	}
-	return new(policy.ForGRPC(m))
+	return c.Cluster.Message
 }
 
 // Facts for the effects on one client.

@@ -2,11 +2,13 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	lbenvoy "github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -47,7 +49,9 @@ type grpcWalk struct {
 func (g *grpcWalk) at(field string) diag.Path { return endpointPath(g.group, g.index).Field(field) }
 
 func (g *grpcWalk) locality(group *endpointv3.LocalityLbEndpoints) {
-	if group.GetLocality() == nil {
+	client := g.c.grpc()
+	isSkipped := client.Has(grpclib.SkipsUnweightedLocalities) && !client.ReadsLocality(group)
+	if group.GetLocality() == nil && !isSkipped && !client.Has(grpclib.AllowsMissingLocality) {
 		g.report(diag.Problem{Rule: "locality-missing", Path: groupPath(g.group).Field("locality"), Message: "gRPC needs a locality, which may be empty: {}",
 			GRPC: GRPCSays("EDS response contains a locality without ID, locality: <dump>")})
 	}
@@ -73,7 +77,7 @@ func (g *grpcWalk) address(a *corev3.Address, field string) {
 }
 
 func notSocketWords(what string) string {
-	return "gRPC cannot use " + what + ": grpc-go treats it as \":0\"; C++ and Java reject the assignment"
+	return "gRPC cannot use " + what
 }
 
 // notSocket names an address of a kind that gRPC cannot use; empty for others, and for those that break a constraint.
@@ -110,6 +114,9 @@ func (g *grpcWalk) policy(p *endpointv3.ClusterLoadAssignment_Policy) {
 	}
 	// Up to 1.83 grpc-go multiplied by 1000000 in 32 bits.
 	const largest = 4294
+	if !slices.Contains(g.c.Libraries.Selected(), diag.GRPCGo) {
+		return
+	}
 	for i, d := range p.GetDropOverloads() {
 		if n := d.GetDropPercentage().GetNumerator(); n > largest {
 			g.report(diag.Problem{Rule: "drop-overload-numerator-large", Path: diag.Path{}.Field("policy.drop_overloads").Index(i).Field("drop_percentage.numerator"),

@@ -25,7 +25,7 @@ func (b *build) byGRPC() {
 		b.grpcEDS()
 	case custom == nil && b.kind == policy.TypeLogicalDNS:
 		// cardinality and resolver, and the rules about the address
-	case custom.GetName() == policy.AggregateName:
+	case b.c.grpc().IsAggregate(b.m):
 		b.grpcAggregate()
 	case custom == nil:
 		b.grpcType(fmt.Sprintf("gRPC does not support clusters of type %s", b.m.GetType()), fmt.Sprintf("unsupported cluster type (%s, <nil>) in response: <dump>", b.m.GetType()))

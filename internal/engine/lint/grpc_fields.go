@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -17,7 +18,7 @@ func (b *build) grpcFields() {
 		b.grpc(diag.Reject, when, "cluster-constraint", inCluster(field), message, says)
 	}
 	b.grpcTransport()
-	if field, says, invalid := grpcOutliers(b.m.GetOutlierDetection()); invalid {
+	if field, says, invalid := grpcOutliers(b.c.grpc(), b.m.GetOutlierDetection()); invalid {
 		refuse(grpcStageOutlier, "outlier_detection."+field, "gRPC rejects this duration", says)
 	}
 	if lrs := b.m.GetLrsServer(); lrs != nil && lrs.GetSelf() == nil {
@@ -28,7 +29,7 @@ func (b *build) grpcFields() {
 
 // grpcOutliers is the first field of outlier_detection that grpc-go refuses, and what it says; all of these break
 // constraints of Envoy too (unmarshal_cds.go, outlierConfigFromCluster; A50), but for durations that are none: invalid.
-func grpcOutliers(o *clusterv3.OutlierDetection) (field, says string, invalid bool) {
+func grpcOutliers(client grpclib.Client, o *clusterv3.OutlierDetection) (field, says string, invalid bool) {
 	const isInvalid = "is invalid with error"
 	durations := []struct {
 		name    string
@@ -47,12 +48,16 @@ func grpcOutliers(o *clusterv3.OutlierDetection) (field, says string, invalid bo
 			return d.name, fmt.Sprintf("outlier_detection.%s = %v; %s", d.name, v, d.must), false
 		}
 	}
+	threshold := o.GetFailurePercentageThreshold()
+	if client.Has(grpclib.SkipsUnenforcedThreshold) && o.GetEnforcingFailurePercentage().GetValue() == 0 {
+		threshold = nil
+	}
 	percentages := []struct {
 		name  string
 		value *wrapperspb.UInt32Value
 	}{
 		{"max_ejection_percent", o.GetMaxEjectionPercent()}, {"enforcing_success_rate", o.GetEnforcingSuccessRate()},
-		{"failure_percentage_threshold", o.GetFailurePercentageThreshold()}, {"enforcing_failure_percentage", o.GetEnforcingFailurePercentage()},
+		{"failure_percentage_threshold", threshold}, {"enforcing_failure_percentage", o.GetEnforcingFailurePercentage()},
 	}
 	for _, p := range percentages {
 		if v := p.value.GetValue(); v > 100 {

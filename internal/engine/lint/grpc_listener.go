@@ -7,6 +7,7 @@ import (
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 
 	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -40,14 +41,14 @@ func (k configCheck) grpcFilterOrder(manager *hcmv3.HttpConnectionManager, at di
 	seen := map[string]bool{}
 	for i, f := range manager.GetHttpFilters() {
 		at := at.Field("http_filters").Index(i)
-		switch verdict := route.CheckGRPCFilter(f, k.c.Getenv); {
+		switch verdict := route.CheckGRPCFilter(f, k.c.grpc()); {
 		case seen[f.GetName()]:
 			reject(at, fmt.Sprintf("two filters are named %q", f.GetName()), fmt.Sprintf("duplicate filter name %q", f.GetName()))
 			return
 		case verdict.Problem != "":
 			reject(at, verdict.Problem, verdict.Refusal)
 			return
-		case verdict.Skipped:
+		case verdict.Skipped && !(isGRPCRouter(last) && k.c.grpc().Has(grpclib.RequiresRouterLast)):
 		case isGRPCRouter(last):
 			reject(at, fmt.Sprintf("filter %q follows the router", f.GetName()),
 				fmt.Sprintf("http filter %q is a terminal filter but it is not last in the filter chain", last.GetName()))

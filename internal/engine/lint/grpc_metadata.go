@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"github.com/edsctl/edsctl/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -27,8 +27,8 @@ const (
 // grpcMetadata reports typed_filter_metadata that grpc-go converts and refuses when an environment variable switches the
 // conversion on (metadata.go). Keys are looked at in ascending order; grpc-go takes them in any.
 func grpcMetadata(c *Context, report func(diag.Problem)) {
-	on := grpcenv.Env(c.Getenv).Enables
-	proxy, audience := on(httpConnect), on(gcpAuthn)
+	client := c.grpc()
+	proxy, audience := client.Has(grpclib.ChecksProxyAddresses) || client.Env.Enables(httpConnect), client.Env.Enables(gcpAuthn)
 	if !proxy && !audience {
 		return
 	}
@@ -38,7 +38,7 @@ func grpcMetadata(c *Context, report func(diag.Problem)) {
 			reason := ""
 			switch url := value.GetTypeUrl(); {
 			case url == addressType && proxy:
-				reason = proxyReason(value)
+				reason = proxyReason(client, value)
 			case url == audienceType && audience && len(audienceURL(value)) == 0:
 				reason = "empty url field in audience metadata"
 			}
@@ -50,7 +50,7 @@ func grpcMetadata(c *Context, report func(diag.Problem)) {
 		}
 	}
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
-		if group.GetLoadBalancingWeight().GetValue() == 0 {
+		if !client.ReadsLocality(group) {
 			continue
 		}
 		for j, end := range group.GetLbEndpoints() {
@@ -63,7 +63,7 @@ func grpcMetadata(c *Context, report func(diag.Problem)) {
 }
 
 // proxyReason is why gRPC refuses the address of a proxy, which must be an IP address with a port; empty when it takes it.
-func proxyReason(value *anypb.Any) string {
+func proxyReason(client grpclib.Client, value *anypb.Any) string {
 	var a corev3.Address
 	decodeErr := proto.Unmarshal(value.GetValue(), &a)
 	s := a.GetSocketAddress()
@@ -75,7 +75,7 @@ func proxyReason(value *anypb.Any) string {
 		{decodeErr != nil, "failed to unmarshal resource from Any proto: <dump>"},
 		{s == nil, "no socket_address field in metadata"},
 		{ipErr != nil, fmt.Sprintf("address field is not a valid IPv4 or IPv6 address: %q", s.GetAddress())},
-		{s.GetPortValue() == 0, "port value not set in socket_address"},
+		{s.GetPortValue() == 0 && !client.Has(grpclib.ChecksProxyAddresses), "port value not set in socket_address"},
 	} {
 		if fault.present {
 			return fault.reason

@@ -67,7 +67,7 @@ func (k configCheck) grpcRDS(config *routev3.RouteConfiguration, at diag.Path) {
 }
 
 func (k configCheck) grpcRoutes(config *routev3.RouteConfiguration, at diag.Path) {
-	for _, p := range route.GRPCProblems(config, at, k.c.Getenv) {
+	for _, p := range route.GRPCProblems(config, at, k.c.grpc()) {
 		p.Rule = ruleGRPCRouting
 		k.report(p)
 	}

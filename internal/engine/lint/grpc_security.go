@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -16,11 +16,11 @@ func (b *build) grpcTransport() {
 	refuse := func(when diag.Stage, at diag.Path, message, says string) {
 		b.grpc(diag.Reject, when, "cluster-constraint", at, message, says)
 	}
-	if len(b.m.GetTransportSocketMatches()) > 0 {
+	if len(b.m.GetTransportSocketMatches()) > 0 && !b.c.grpc().Has(grpclib.SkipsSocketMatches) {
 		refuse(grpcStageMatches, inCluster("transport_socket_matches"), "gRPC does not support transport_socket_matches", "unsupported transport_socket_matches field is non-empty: <dump>")
 		return
 	}
-	security := eds.ReadGRPCSecurity(b.c.Cluster, grpcenv.Env(b.c.Getenv).Enables)
+	security := eds.ReadGRPCSecurity(b.c.Cluster, b.c.grpc())
 	if security.Says != "" {
 		first, _, _ := strings.Cut(security.Says, "\n")
 		refuse(grpcStageMatches, security.Path, "gRPC rejects this transport_socket: "+first, security.Says)

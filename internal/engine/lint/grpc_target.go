@@ -32,7 +32,7 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 			continue
 		}
 
-		host, known := route.TargetHost(chain)
+		host, known := route.TargetHost(chain, k.c.library)
 		if !known {
 			return
 		}
@@ -55,8 +55,8 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 
 		p := problemf(ruleGRPCTargetUnmatched, at.Field("name"), "no virtual host matches the target %q (domains: %s)",
 			l.GetName(), phrase.List(domains, phrase.Few))
-		if route.HasInvalidGRPCDomain(chain.Config) {
-			p.Hint = `remove the domain that is empty or has "*" in its middle, which keeps grpc-go from matching any other`
+		if domain, found := route.InvalidGRPCDomain(chain.Config, k.c.grpc()); found {
+			p.Hint = fmt.Sprintf("remove the domain %q, which keeps gRPC from matching any other", domain)
 		}
 		p.GRPC.Message = fmt.Sprintf("could not find VirtualHost for %q", l.GetName())
 		k.report(p)

@@ -30,8 +30,10 @@ type Context struct {
 	VerdictsOnly bool
 	// Deployment has the other clusters and the routes of the same proxy. It may be nil.
 	Deployment *deployment.Deployment
-	Clients    []diag.Client // those that the user selected; empty means Envoy
+	Clients    []diag.Client  // those that the user selected; empty means Envoy
+	Libraries  diag.Libraries // those of gRPC that the user selected
 
+	library       diag.Library                      // the one that the checks describe; see ForLibrary
 	policies      [len(diag.Clients)]*policy.Config // read when first asked for
 	isCDSMissing  *bool                             // see lacksCDS
 	isUnreachable *bool                             // see reachesNoHost

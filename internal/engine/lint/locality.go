@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -44,7 +45,7 @@ func localityChecks(c *Context, report func(diag.Problem)) {
 	}
 	for i, g := range groups {
 		path := groupPath(i)
-		duplicateLocality(g, i, first, firstWeighted, report)
+		duplicateLocality(c.grpc(), g, i, first, firstWeighted, report)
 		weightMatters := entries[g.GetPriority()] > 1 || c.Policy(diag.Envoy).LocalityWeights()
 		if g.GetLoadBalancingWeight() != nil && g.GetLocality() == nil && weightMatters {
 			report(diag.Problem{
@@ -67,19 +68,19 @@ func groupPath(i int) diag.Path { return diag.Path{{Name: "endpoints"}, {Index: 
 
 // duplicateLocality reports a locality that occurred before in its priority. Entries without locality are no mistake:
 // Envoy merges their hosts and nothing is lost.
-func duplicateLocality(g *endpointv3.LocalityLbEndpoints, i int, first, firstWeighted map[canonical.GroupKey]int, report func(diag.Problem)) {
+func duplicateLocality(grpc grpclib.Client, g *endpointv3.LocalityLbEndpoints, i int, first, firstWeighted map[canonical.GroupKey]int, report func(diag.Problem)) {
 	key := canonical.KeyOf(g)
 	before, found := first[key]
 	if !found {
 		first[key] = i
 	}
 	weighted := false
-	if g.GetLoadBalancingWeight().GetValue() != 0 && g.GetLocality() != nil {
+	if grpc.ReadsLocality(g) && (g.GetLocality() != nil || grpc.Has(grpclib.AllowsMissingLocality)) {
 		if _, weighted = firstWeighted[key]; !weighted {
 			firstWeighted[key] = i
 		}
 	}
-	if !found || g.GetLocality() == nil {
+	if !found || g.GetLocality() == nil && !weighted {
 		return
 	}
 	p := diag.Problem{
@@ -180,7 +181,7 @@ func priorityGap(c *Context, report func(diag.Problem)) {
 			at[p] = i
 		}
 		used[p] = append(used[p], "")
-		if g.GetLoadBalancingWeight().GetValue() != 0 {
+		if c.grpc().ReadsLocality(g) {
 			weighted[p] = append(weighted[p], localityText(g.GetLocality()))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -26,22 +27,26 @@ func grpcConstraint(c *Context, rule string, path diag.Path) diag.Override {
 		n := a.GetPolicy().GetDropOverloads()[i].GetDropPercentage().GetDenominator()
 		return GRPCSays(fmt.Sprintf("EDS response contains a drop policy with unsupported denominator: %d", int32(n)))
 	case "endpoint-weight-zero":
-		if !GRPCTakesLocality(c, indexIn(path, "endpoints")) || indexIn(path, "lb_endpoints") < 0 {
+		if !grpcReadsEndpoint(c, path) || c.grpc().Has(grpclib.AllowsZeroWeight) {
 			return diag.Override{Effect: &none}
 		}
 		return GRPCSays("EDS response contains an endpoint with zero weight: <dump>")
 	case "address-oneof-unset", "internal-address-unset", "pipe-path-empty", "socket-address-empty", "socket-address-port-missing", "socket-address-port-range":
-		if indexIn(path, "lb_endpoints") < 0 || !GRPCTakesLocality(c, indexIn(path, "endpoints")) || contains(path, "health_check_config") {
+		if !grpcReadsEndpoint(c, path) || contains(path, "health_check_config") {
 			return diag.Override{Effect: &none}
 		}
 	}
 	return diag.Override{}
 }
 
-// GRPCTakesLocality tells whether grpc-go reads the i-th entry of endpoints: it skips those without a weight.
-func GRPCTakesLocality(c *Context, i int) bool {
+// grpcReadsEndpoint tells whether a path leads into an endpoint that gRPC reads.
+func grpcReadsEndpoint(c *Context, path diag.Path) bool {
 	groups := c.Resource.Assignment.GetEndpoints()
-	return i >= 0 && i < len(groups) && groups[i].GetLoadBalancingWeight().GetValue() != 0
+	i, j := indexIn(path, "endpoints"), indexIn(path, "lb_endpoints")
+	if i < 0 || i >= len(groups) || j < 0 || j >= len(groups[i].GetLbEndpoints()) {
+		return false
+	}
+	return c.grpc().ReadsLocality(groups[i]) && c.grpc().ReadsEndpoint(groups[i].GetLbEndpoints()[j])
 }
 
 // indexIn is the index into the list of that name on the path; -1 when the path does not go there.
@@ -71,11 +76,11 @@ func grpcClusterConstraint(c *Context, path diag.Path) diag.Override {
 	switch {
 	case len(path) == 1 && path[0].Name == "name":
 		return diag.Override{Effect: &reject, Message: "empty resource name in Cluster resource", Stage: grpcStageName}
-	case path.String() == "least_request_lb_config.choice_count" && m.GetLbPolicy() == clusterv3.Cluster_LEAST_REQUEST:
+	case path.String() == "least_request_lb_config.choice_count" && m.GetLbPolicy() == clusterv3.Cluster_LEAST_REQUEST && c.grpc().ReadsLBPolicy(m):
 		text := fmt.Sprintf("Cluster_LeastRequestLbConfig.ChoiceCount must be >= 2, got: %v", m.GetLeastRequestLbConfig().GetChoiceCount().GetValue())
 		return diag.Override{Effect: &reject, Message: text, Stage: grpcStagePolicy}
 	}
-	if field, says, _ := grpcOutliers(m.GetOutlierDetection()); field != "" && path.String() == "outlier_detection."+field {
+	if field, says, _ := grpcOutliers(c.grpc(), m.GetOutlierDetection()); field != "" && path.String() == "outlier_detection."+field {
 		return diag.Override{Effect: &reject, Message: says, Stage: grpcStageOutlier}
 	}
 	return diag.Override{Effect: &none}

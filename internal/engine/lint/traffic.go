@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	lbenvoy "github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -27,7 +28,6 @@ type traffic struct {
 	counts   []lbenvoy.Counts // by priority, without the copies that Envoy drops
 	draining []uint64         // by priority
 	total    int
-	grpc     int               // endpoints that gRPC would pick: HEALTHY or UNKNOWN, in a locality with a weight
 	weights  map[uint32]uint32 // of the first endpoint of each priority
 	differs  diag.Path         // of the first endpoint whose weight differs from another of its priority
 }
@@ -35,9 +35,6 @@ type traffic struct {
 func (t *traffic) add(w *walk, priority uint32, dropped bool) {
 	t.total++
 	health := w.end.GetHealthStatus()
-	if w.seen.grpcTakes && (health == corev3.HealthStatus_UNKNOWN || health == corev3.HealthStatus_HEALTHY) {
-		t.grpc++
-	}
 	weight := uint32(1)
 	if w.end.GetLoadBalancingWeight() != nil {
 		weight = w.end.GetLoadBalancingWeight().GetValue()
@@ -207,8 +204,8 @@ func (w *walk) noneUsableByEnvoy(cfg lbenvoy.LoadConfig) bool {
 
 // unusable reports an assignment with endpoints of which a client would pick none.
 func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
-	envoy := w.noneUsableByEnvoy(cfg)
-	if !envoy && (w.traffic.grpc > 0 || !w.c.Resource.Shows().Has(eds.ShowsPolicy)) {
+	envoy, servesGRPC := w.noneUsableByEnvoy(cfg), w.c.grpc().CanServe(w.c.Resource.Assignment)
+	if !envoy && (servesGRPC || !w.c.Resource.Shows().Has(eds.ShowsPolicy)) {
 		return
 	}
 	p := diag.Problem{Rule: "no-usable-endpoint", Path: diag.Path{}.Field("endpoints"), FailsRequests: w.c.showsHosts(w.c.Resource)}
@@ -217,9 +214,15 @@ func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
 		p.Envoy = EnvoySays("no healthy upstream")
 	} else {
 		p.Message = "no endpoint is usable for gRPC: none is HEALTHY or UNKNOWN in a locality with a weight, so every RPC fails with UNAVAILABLE"
+		looksUsable := func(g *endpointv3.LocalityLbEndpoints) bool {
+			return !lacksWeight(g) && slices.ContainsFunc(g.GetLbEndpoints(), grpclib.IsUsable)
+		}
+		if slices.ContainsFunc(w.c.Resource.Assignment.GetEndpoints(), looksUsable) {
+			p.Message = "no endpoint is usable for gRPC: it skips the healthy ones or cannot connect to their addresses, so every RPC fails with UNAVAILABLE"
+		}
 		p.Envoy.Effect = new(diag.None)
 	}
-	if w.traffic.grpc > 0 {
+	if servesGRPC {
 		p.GRPC.Effect = new(diag.None)
 	}
 	w.report(p)

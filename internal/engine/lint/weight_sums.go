@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/stage"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -50,7 +52,7 @@ func (s *weightSums) add(w *walk, priority uint32, dropped bool) {
 		}
 	}
 	s.locality += weight
-	if s.locality > maxWeightSum && !s.grpcDone && w.seen.grpcTakes {
+	if s.locality > maxWeightSum && !s.grpcDone && w.seen.grpcTakes && !w.c.grpc().Has(grpclib.AllowsEndpointWeightSum) {
 		s.grpcDone = true
 		s.overHere[at] = true
 	}
@@ -140,7 +142,7 @@ func localityWeightSums(c *Context) []sumProblem {
 	envoyAt, grpcAt := map[uint32]int{}, map[uint32]int{}
 	for i, g := range c.Resource.Assignment.GetEndpoints() {
 		weight, p := uint64(g.GetLoadBalancingWeight().GetValue()), g.GetPriority()
-		if weight == 0 {
+		if !c.grpc().ReadsLocality(g) {
 			continue
 		}
 		if grpc[p] += weight; grpc[p] > maxWeightSum {
@@ -186,7 +188,12 @@ func localitySum(c *Context, i int, priority uint32, sum uint64, envoy, grpc boo
 	if !envoy {
 		p.Envoy = diag.Override{Effect: new(diag.None)}
 	}
-	if !grpc {
+	switch {
+	case grpc && !c.grpc().Has(grpclib.FailsOnLocalityWeightSum):
+	case grpc && c.Policy(diag.GRPC).Has("wrr_locality"):
+		_, active := priorityCounts(c.Resource.Assignment)
+		p.GRPC, p.FailsRequests = stage.Never.With(diag.Drop), active == int(priority)
+	default:
 		p.GRPC = diag.Override{Effect: new(diag.None)}
 	}
 	return p

@@ -33,6 +33,7 @@ type Validator struct {
 func (v Validator) SimulationOptions(base *simulate.Options) *simulate.Options {
 	out := *cmp.Or(base, &simulate.Options{})
 	out.EnvoyVersion, out.Getenv = v.Options.EnvoyVersion, v.Options.Getenv
+	out.Libraries = v.Options.Libraries
 	out.OriginalAPI = out.OriginalAPI || v.Options.AsDocumented
 	out.Judge = func(r *eds.Resource) coverage.Decisions { return OwnVerdicts(new(v.judge(r))) }
 	return &out

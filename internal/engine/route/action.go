@@ -39,6 +39,9 @@ func (s *splitter) act(r *routev3.Route, index int, d draw) {
 	case r.GetRoute() != nil && s.request == nil && s.client == diag.Envoy && IsHealthCheck(s.chain.HTTP, r):
 		match.Action = "answered by the health_check filter"
 		s.LocalReply += d.share
+	case s.client == diag.GRPC && failsForRetries(r.GetRoute().GetRetryPolicy(), s.grpc()):
+		match.Action = "unsupported retry_policy"
+		s.noRoute(d.share, fmt.Sprintf("%s cannot use num_retries: 0 in route %s", s.grpc().Library, match.Name))
 	case r.GetRoute() != nil:
 		match.Action = s.forward(r, match.Name, d)
 	case s.client == diag.GRPC:

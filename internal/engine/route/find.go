@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -161,7 +162,11 @@ func findHost(config *routev3.RouteConfiguration, r *received, client diag.Clien
 	name, _ := r.header(":authority")
 	fold, least := envoyapi.Folding(true), 1
 	if client == diag.GRPC {
-		if HasInvalidGRPCDomain(config) {
+		grpc := grpclib.Client{Library: r.library}
+		if grpc.Has(grpclib.ScansDomains) {
+			return scanDomains(config, r.host)
+		}
+		if _, found := InvalidGRPCDomain(config, grpc); found {
 			return nil
 		}
 		name, least = r.host, 0

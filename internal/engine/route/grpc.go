@@ -8,6 +8,7 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -78,12 +79,47 @@ func UnusableByGRPC(host *routev3.VirtualHost) string {
 	return reason
 }
 
-// HasInvalidGRPCDomain reports whether a domain is empty or has a wildcard only in its middle. grpc-go then finds no virtual host
-// for any target.
-func HasInvalidGRPCDomain(config *routev3.RouteConfiguration) bool {
-	isInvalid := func(domain string) bool {
-		hasInnerWildcard := strings.Index(domain, "*") > 0 && !strings.HasSuffix(domain, "*")
-		return domain == "" || hasInnerWildcard
+// isMalformedDomain reports whether a domain is empty or has a wildcard only in its middle.
+func isMalformedDomain(domain string) bool {
+	hasInnerWildcard := strings.Index(domain, "*") > 0 && !strings.HasSuffix(domain, "*")
+	return domain == "" || hasInnerWildcard
+}
+
+// stopsScan reports whether a client that scans domains fails when it comes to one.
+func stopsScan(domain string) bool { return domain == "" || strings.Trim(domain, ".") != domain }
+
+// InvalidGRPCDomain returns the first domain that can keep a client from finding a virtual host for any target.
+func InvalidGRPCDomain(config *routev3.RouteConfiguration, client grpclib.Client) (domain string, found bool) {
+	isInvalid := isMalformedDomain
+	if client.Has(grpclib.ScansDomains) {
+		isInvalid = stopsScan
 	}
-	return slices.ContainsFunc(config.GetVirtualHosts(), func(h *routev3.VirtualHost) bool { return slices.ContainsFunc(h.GetDomains(), isInvalid) })
+	for _, host := range config.GetVirtualHosts() {
+		if i := slices.IndexFunc(host.GetDomains(), isInvalid); i >= 0 {
+			return host.GetDomains()[i], true
+		}
+	}
+	return "", false
+}
+
+// scanDomains is findHost for a client that scans domains: an exact domain wins at once, and otherwise the longest one that
+// matches. Of equally long ones, that is the last with a leading wildcard.
+func scanDomains(config *routev3.RouteConfiguration, name string) (best *routev3.VirtualHost) {
+	name, bestLength := strings.ToLower(name), 0
+	for _, host := range config.GetVirtualHosts() {
+		for _, domain := range host.GetDomains() {
+			prefix, suffix, hasWildcard := strings.Cut(strings.ToLower(domain), "*")
+			isAtEnd := hasWildcard && (prefix == "" || suffix == "")
+			matches := isAtEnd && len(name) >= len(domain) && strings.HasPrefix(name, prefix) && strings.HasSuffix(name, suffix)
+			switch {
+			case stopsScan(domain):
+				return nil
+			case !hasWildcard && prefix == name:
+				return host
+			case matches && (len(domain) > bestLength || len(domain) == bestLength && prefix == ""):
+				best, bestLength = host, len(domain)
+			}
+		}
+	}
+	return best
 }

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/base/grpcenv"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 )
 
 const (
@@ -27,12 +27,16 @@ const (
 type grpcFilterType struct {
 	inListener, inRoute bool
 	serverOnly          bool
-	variable            string // the environment variable that enables it, if it needs one
-	unchecked           string // the filter's name, if grpc-go has rules for its settings that edsctl lacks
+	variable            string        // the environment variable that enables it, if it needs one
+	trait               grpclib.Trait // that of the libraries which have it, unless grpc-go does
+	unchecked           string        // the filter's name, if grpc-go has rules for its settings that edsctl lacks
 }
 
-func (t grpcFilterType) isEnabled(env grpcenv.Env) bool {
-	return t.variable == "" || env.Enables(t.variable)
+func (t grpcFilterType) isEnabled(client grpclib.Client) bool {
+	if t.trait != 0 {
+		return client.Has(t.trait)
+	}
+	return t.variable == "" || client.Env.Enables(t.variable)
 }
 
 var grpcFilterTypes = map[protoreflect.FullName]grpcFilterType{
@@ -43,14 +47,17 @@ var grpcFilterTypes = map[protoreflect.FullName]grpcFilterType{
 	httpFilterPackage + "rbac.v3.RBACPerRoute":              {inRoute: true, unchecked: "rbac"},
 	httpFilterPackage + "ext_proc.v3.ExternalProcessor":     {inListener: true, variable: extProcVariable, unchecked: "ext_proc"},
 	httpFilterPackage + "ext_proc.v3.ExtProcPerRoute":       {inRoute: true, variable: extProcVariable, unchecked: "ext_proc"},
+
+	httpFilterPackage + "stateful_session.v3.StatefulSession":         {inListener: true, trait: grpclib.HasSessionFilter, unchecked: "stateful_session"},
+	httpFilterPackage + "stateful_session.v3.StatefulSessionPerRoute": {inRoute: true, trait: grpclib.HasSessionFilter, unchecked: "stateful_session"},
 }
 
 // findGRPCFilter looks up a configuration. grpc-go finds the filter that a TypedStruct names, but none of its filters can read one.
-func findGRPCFilter(config *anypb.Any, env grpcenv.Env) (t grpcFilterType, known bool) {
+func findGRPCFilter(config *anypb.Any, client grpclib.Client) (t grpcFilterType, known bool) {
 	name := fieldclass.ConfigType(config)
 	t, known = grpcFilterTypes[name]
-	if !t.isEnabled(env) {
-		return t, false
+	if !t.isEnabled(client) {
+		return grpcFilterType{variable: t.variable}, false
 	}
 	if name != config.MessageName() {
 		return grpcFilterType{}, known
@@ -66,20 +73,20 @@ type GRPCFilterVerdict struct {
 }
 
 // CheckGRPCFilter judges one filter of an API listener, apart from its position.
-func CheckGRPCFilter(f *hcmv3.HttpFilter, env grpcenv.Env) GRPCFilterVerdict {
+func CheckGRPCFilter(f *hcmv3.HttpFilter, client grpclib.Client) GRPCFilterVerdict {
 	config := f.GetTypedConfig()
-	t, known := findGRPCFilter(config, env)
+	t, known := findGRPCFilter(config, client)
 	url := config.GetTypeUrl()
 	if name := fieldclass.ConfigType(config); name != config.MessageName() {
 		url = envoyapi.URLPrefix + string(name)
 	}
-	missing := fmt.Sprintf("grpc-go has no client filter for %q, which is not marked is_optional", f.GetName())
+	missing := fmt.Sprintf("gRPC has no client filter for %q, which is not marked is_optional", f.GetName())
 	switch {
 	case f.GetName() == "":
 		return GRPCFilterVerdict{Problem: "an HTTP filter has no name", Refusal: "filter missing name field"}
 	case known && !t.inListener:
 		return GRPCFilterVerdict{
-			Problem: fmt.Sprintf("grpc-go cannot configure filter %q with %s", f.GetName(), describeFilterConfig(config)),
+			Problem: fmt.Sprintf("gRPC cannot configure filter %q with %s", f.GetName(), describeFilterConfig(config)),
 			Refusal: fmt.Sprintf("error parsing config for filter %q", url),
 		}
 	case known && !t.serverOnly:
@@ -93,19 +100,19 @@ func CheckGRPCFilter(f *hcmv3.HttpFilter, env grpcenv.Env) GRPCFilterVerdict {
 }
 
 // unsupportedOverride names the first filter configuration that grpc-go rejects, or returns "".
-func unsupportedOverride(configs map[string]*anypb.Any, env grpcenv.Env) string {
+func unsupportedOverride(configs map[string]*anypb.Any, client grpclib.Client) string {
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
 		config, wrapper := configs[name], &routev3.FilterConfig{}
 		if config.UnmarshalTo(wrapper) == nil {
 			config = wrapper.GetConfig()
 		}
-		isDisabled := wrapper.GetDisabled() && (env.Enables(extProcVariable) || env.Enables(extAuthzVariable))
-		t, known := findGRPCFilter(config, env)
+		isDisabled := wrapper.GetDisabled() && (client.Env.Enables(extProcVariable) || client.Env.Enables(extAuthzVariable))
+		t, known := findGRPCFilter(config, client)
 		switch {
 		case isDisabled, !known && wrapper.GetIsOptional():
 		case config.GetTypeUrl() == "":
 			return fmt.Sprintf("an override of filter %q with neither config nor is_optional", name)
-		case !t.isEnabled(env):
+		case !t.isEnabled(client):
 			return fmt.Sprintf("the filter configuration %s without %s=true", describeFilterConfig(config), t.variable)
 		case !t.inRoute:
 			return "the filter configuration " + describeFilterConfig(config)
@@ -143,7 +150,7 @@ func (s *splitter) noteUncheckedGRPCFilters() {
 		}
 	})
 	for _, t := range c.unchecked {
-		if t.isEnabled(s.options.Getenv) {
+		if t.isEnabled(s.grpc()) {
 			s.note("settings-unchecked", "the shares assume that gRPC accepts the settings of the %s filter, which were not checked", t.unchecked)
 		}
 	}

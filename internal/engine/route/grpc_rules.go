@@ -6,13 +6,15 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 
-	"github.com/edsctl/edsctl/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/internal/base/stage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -30,21 +32,28 @@ func IsForGRPC(config *routev3.RouteConfiguration, d *deployment.Deployment, cli
 	return slices.ContainsFunc(users, func(c *deployment.Chain) bool { return c.Listener.GetApiListener() != nil })
 }
 
-// unsupported is a setting that grpc-go rejects. It is zero if there is none.
-type unsupported struct{ what, field string }
+// unsupported is a setting that a client rejects. It is zero if there is none.
+type unsupported struct {
+	what, field string
+	failsCalls  bool // the client accepts it, and fails the calls of the route
+}
 
 func inField(field, what string) unsupported {
 	if what == "" {
 		return unsupported{}
 	}
-	return unsupported{what, field}
+	return unsupported{what: what, field: field}
 }
 
-// GRPCProblems returns the message and path of each part for which grpc-go rejects a whole route configuration. Envoy's rules
-// do not apply: grpc-go accepts a repeated domain, for example.
-func GRPCProblems(config *routev3.RouteConfiguration, at diag.Path, env grpcenv.Env) (problems []diag.Problem) {
+// GRPCProblems returns the message and path of each part for which a client rejects a whole route configuration, or with
+// which it FailsRequests. Envoy's rules do not apply: gRPC accepts a repeated domain, for example.
+func GRPCProblems(config *routev3.RouteConfiguration, at diag.Path, client grpclib.Client) (problems []diag.Problem) {
 	add := func(subject string, at diag.Path, u unsupported) {
-		problems = append(problems, diag.Problem{Path: at.Field(u.field), Message: subject + " uses " + u.what + ", which gRPC does not support"})
+		p := diag.Problem{Path: at.Field(u.field), Message: subject + " uses " + u.what + ", which gRPC does not support"}
+		if u.failsCalls {
+			p.GRPC, p.FailsRequests = stage.Never.With(diag.Drop), true
+		}
+		problems = append(problems, p)
 	}
 	plugins := map[string]bool{} // true if grpc-go has the type
 	for i, p := range config.GetClusterSpecifierPlugins() {
@@ -58,12 +67,12 @@ func GRPCProblems(config *routev3.RouteConfiguration, at diag.Path, env grpcenv.
 	for h, host := range config.GetVirtualHosts() {
 		at := at.Field("virtual_hosts").Index(h)
 		for i, r := range host.GetRoutes() {
-			if u := unsupportedInRoute(r, plugins, env); u.what != "" {
+			if u := unsupportedInRoute(r, plugins, client); u.what != "" {
 				add(fmt.Sprintf("route %s of virtual host %s", routeName(r, i), host.GetName()), at.Field("routes").Index(i), u)
 			}
 		}
-		override := inField(overridesField, unsupportedOverride(host.GetTypedPerFilterConfig(), env))
-		if u := cmp.Or(unsupportedRetries("retry_policy", host.GetRetryPolicy()), override); u.what != "" {
+		override := inField(overridesField, unsupportedOverride(host.GetTypedPerFilterConfig(), client))
+		if u := cmp.Or(unsupportedHostRetries(host, client), override, unsupportedDomains(host, client)); u.what != "" {
 			add("virtual host "+host.GetName(), at, u)
 		}
 	}
@@ -71,7 +80,7 @@ func GRPCProblems(config *routev3.RouteConfiguration, at diag.Path, env grpcenv.
 }
 
 // unsupportedInRoute stops where grpc-go decides to skip the route, because it checks nothing after that.
-func unsupportedInRoute(r *routev3.Route, plugins map[string]bool, env grpcenv.Env) unsupported {
+func unsupportedInRoute(r *routev3.Route, plugins map[string]bool, client grpclib.Client) unsupported {
 	if len(r.GetMatch().GetQueryParameters()) > 0 {
 		return unsupported{}
 	}
@@ -84,13 +93,36 @@ func unsupportedInRoute(r *routev3.Route, plugins map[string]bool, env grpcenv.E
 	switch isSupported, isDeclared := plugins[plugin]; {
 	case found.what != "", grpcIgnores(r) != "", isDeclared && !isSupported:
 		return found
+	case client.Has(grpclib.RejectsLocalReplies) && action == nil && r.GetNonForwardingAction() == nil:
+		return unsupportedAction(r)
 	case plugin != "" && !isDeclared:
 		return inField("route.cluster_specifier_plugin", fmt.Sprintf("the undeclared cluster specifier plugin %q", plugin))
 	}
 	return cmp.Or(
-		inField("route.weighted_clusters", unsupportedSplit(action.GetWeightedClusters(), env)),
-		unsupportedRetries("route.retry_policy", action.GetRetryPolicy()),
-		inField(overridesField, unsupportedOverride(r.GetTypedPerFilterConfig(), env)))
+		inField("route.weighted_clusters", unsupportedSplit(action.GetWeightedClusters(), client)),
+		unsupportedRetries("route.retry_policy", action.GetRetryPolicy(), client),
+		inField(overridesField, unsupportedOverride(r.GetTypedPerFilterConfig(), client)))
+}
+
+// unsupportedAction describes a route that answers calls itself.
+func unsupportedAction(r *routev3.Route) unsupported {
+	m := r.ProtoReflect()
+	if field := m.WhichOneof(m.Descriptor().Oneofs().ByName("action")); field != nil {
+		return inField(string(field.Name()), string(field.Name()))
+	}
+	return inField("route", "no action")
+}
+
+func unsupportedDomains(host *routev3.VirtualHost, client grpclib.Client) unsupported {
+	i := slices.IndexFunc(host.GetDomains(), isMalformedDomain)
+	switch {
+	case !client.Has(grpclib.RejectsBadDomains):
+	case len(host.GetDomains()) == 0:
+		return inField("domains", "an empty list of domains")
+	case i >= 0:
+		return inField("domains", fmt.Sprintf("the domain %q", host.GetDomains()[i]))
+	}
+	return unsupported{}
 }
 
 func unsupportedMatch(match *routev3.RouteMatch) string {
@@ -135,12 +167,15 @@ func invalidRegex(m *matcherv3.RegexMatcher) string {
 	return ""
 }
 
-func unsupportedSplit(split *routev3.WeightedCluster, env grpcenv.Env) (what string) {
+func unsupportedSplit(split *routev3.WeightedCluster, client grpclib.Client) (what string) {
 	var total uint64
 	for _, c := range split.GetClusters() {
+		if c.GetWeight() == nil && client.Has(grpclib.RequiresSplitWeights) {
+			return fmt.Sprintf("the weighted cluster %q without a weight", c.GetName())
+		}
 		if weight := c.GetWeight().GetValue(); weight > 0 { // grpc-go skips the others
 			total += uint64(weight)
-			what = cmp.Or(what, unsupportedOverride(c.GetTypedPerFilterConfig(), env))
+			what = cmp.Or(what, unsupportedOverride(c.GetTypedPerFilterConfig(), client))
 		}
 	}
 	if split != nil && (total == 0 || total > math.MaxUint32) {
@@ -149,14 +184,40 @@ func unsupportedSplit(split *routev3.WeightedCluster, env grpcenv.Env) (what str
 	return what
 }
 
-func unsupportedRetries(field string, p *routev3.RetryPolicy) unsupported {
+func unsupportedHostRetries(host *routev3.VirtualHost, client grpclib.Client) unsupported {
+	if client.Has(grpclib.SkipsHostRetries) {
+		return unsupported{}
+	}
+	return unsupportedRetries("retry_policy", host.GetRetryPolicy(), client)
+}
+
+func unsupportedRetries(field string, p *routev3.RetryPolicy, client grpclib.Client) unsupported {
+	noRetries := inField(field+".num_retries", "num_retries: 0")
 	switch backOff := p.GetRetryBackOff(); {
-	case p.GetNumRetries() != nil && p.GetNumRetries().GetValue() == 0:
-		return inField(field+".num_retries", "num_retries: 0")
+	case hasZeroRetries(p) && !client.Has(grpclib.FailsWithoutRetries):
+		return noRetries
 	case backOff != nil && backOff.GetBaseInterval().AsDuration() <= 0:
 		return inField(field+".retry_back_off", "a retry_back_off without a positive base_interval")
 	case backOff.GetMaxInterval() != nil && backOff.GetMaxInterval().AsDuration() <= 0:
 		return inField(field+".retry_back_off", "a max_interval that is not positive")
+	case client.Has(grpclib.RequiresOrderedDelays) && backOff.GetMaxInterval() != nil && backOff.GetMaxInterval().AsDuration() < backOff.GetBaseInterval().AsDuration():
+		return inField(field+".retry_back_off", "a max_interval below its base_interval")
+	case failsForRetries(p, client):
+		noRetries.failsCalls = true
+		return noRetries
 	}
 	return unsupported{}
+}
+
+func hasZeroRetries(p *routev3.RetryPolicy) bool {
+	return p.GetNumRetries() != nil && p.GetNumRetries().GetValue() == 0
+}
+
+// failsForRetries reports whether a client accepts the retry policy of a route, and then fails the route's calls.
+func failsForRetries(p *routev3.RetryPolicy, client grpclib.Client) bool {
+	isRetried := func(condition string) bool {
+		status := strings.ReplaceAll(strings.ToLower(strings.TrimSpace(condition)), "_", "-")
+		return slices.Contains([]string{"cancelled", "deadline-exceeded", "internal", "resource-exhausted", "unavailable"}, status)
+	}
+	return client.Has(grpclib.FailsWithoutRetries) && hasZeroRetries(p) && slices.ContainsFunc(strings.Split(p.GetRetryOn(), ","), isRetried)
 }

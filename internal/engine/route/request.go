@@ -94,7 +94,8 @@ type received struct {
 	external bool
 	upgrade  string // the protocol that the request asks for
 	// answer is set if Envoy replies before it looks for a route.
-	answer *simulate.RouteMatch
+	answer  *simulate.RouteMatch
+	library diag.Library // that makes the call, if the client is gRPC
 }
 
 // reply describes an answer that a setting makes Envoy give to all requests.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -11,8 +12,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/internal/base/grpcenv"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -53,7 +54,23 @@ func Runtime(b *eds.Bootstrap, o *simulate.Options) map[string]*structpb.Value {
 
 // Split divides the flow over its clusters. It finds them in o.Clusters, which may be nil.
 func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value, o *simulate.Options) *simulate.Split {
-	return f.split(client, runtime, o).Split
+	split := f.split(client, runtime, o).Split
+	if client != diag.GRPC || split.Verdict != nil {
+		return split
+	}
+
+	for _, library := range o.Libraries.Selected()[1:] {
+		own := f.split(client, runtime, o.ForLibrary(library)).Split
+		if own.Unavailable != split.Unavailable || !reflect.DeepEqual(own.Targets, split.Targets) {
+			split.Others = append(split.Others, simulate.LibrarySplit{Library: library, Split: own})
+		}
+	}
+	return split
+}
+
+// grpc returns the client, if that is gRPC.
+func (s *splitter) grpc() grpclib.Client {
+	return grpclib.Client{Library: s.options.Libraries.First(), Env: s.options.Getenv}
 }
 
 func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *simulate.Options) *splitter {
@@ -70,13 +87,14 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 	}
 	if f.request != nil && c.isHTTP() {
 		s.request = c.receive(*f.request, client)
+		s.request.library = o.Libraries.First()
 		s.Route.Request = f.request.Method + " " + f.Name
 		if f.request.hadFragment && client == diag.Envoy {
 			s.note("fragment", "the fragment is left out, as clients do; Envoy responds with 400 to a path that contains #")
 		}
 	}
 
-	if s.Verdict = c.representative().verdict(client, o.Getenv); s.Verdict != nil {
+	if s.Verdict = c.representative().verdict(client, o); s.Verdict != nil {
 		return s
 	}
 	if client == diag.Envoy && !s.admits(f.entry) {
@@ -139,18 +157,37 @@ func (s *splitter) admits(e entry) bool {
 }
 
 // verdict returns why the client does not use the chain, or nil if it does.
-func (c *chain) verdict(client diag.Client, env grpcenv.Env) *diag.Verdict {
+func (c *chain) verdict(client diag.Client, o *simulate.Options) *diag.Verdict {
 	switch {
 	case client == diag.Envoy:
 		return nil
 	case !c.isHTTP():
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC supports HTTP routes only"}
+	case c.isOnlyForEnvoy:
+		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC clients use only API listeners"}
 	}
-	c.checkGRPC.Do(func() { c.grpcProblems = GRPCProblems(c.Config, nil, env) })
-	if len(c.grpcProblems) > 0 {
-		return &diag.Verdict{Kind: diag.Rejected, Message: c.grpcProblems[0].Message}
+
+	for _, library := range o.Libraries.Selected() {
+		if why := c.grpcRejection(grpclib.Client{Library: library, Env: o.Getenv}); why != "" {
+			return &diag.Verdict{Kind: diag.Rejected, Message: why}
+		}
 	}
 	return nil
+}
+
+// grpcRejection says why a client rejects the chain's routes, or returns "".
+func (c *chain) grpcRejection(client grpclib.Client) string {
+	if why, isKnown := c.grpcRejections.Load(client.Library); isKnown {
+		return why.(string)
+	}
+
+	why := ""
+	problems := GRPCProblems(c.Config, nil, client)
+	if i := slices.IndexFunc(problems, func(p diag.Problem) bool { return !p.FailsRequests }); i >= 0 {
+		why = problems[i].Message
+	}
+	c.grpcRejections.Store(client.Library, why)
+	return why
 }
 
 func (s *splitter) followRequest() {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
-	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // Table holds the routing of one proxy.
@@ -25,18 +24,21 @@ type chain struct {
 	// first is the first of the table's chains with this route configuration and these HTTP filters, which may be this one.
 	// It is nil if no other chain has them.
 	first *chain
+	// isOnlyForEnvoy is set for a socket listener beside an API listener. Without one, its routes may stand for those of gRPC.
+	isOnlyForEnvoy bool
 
-	findUnchecked sync.Once // so that the routes are not searched again for each flow
-	unchecked     []grpcFilterType
-	checkGRPC     sync.Once
-	grpcProblems  []diag.Problem
+	findUnchecked  sync.Once // so that the routes are not searched again for each flow
+	unchecked      []grpcFilterType
+	grpcRejections sync.Map // why each library rejects the routes, or ""
 }
 
 // NewTable returns the table of a proxy's chains.
 func NewTable(chains []*deployment.Chain) *Table {
 	t := &Table{}
+	hasAPIListener := slices.ContainsFunc(chains, func(c *deployment.Chain) bool { return c.Listener.GetApiListener() != nil })
 	for _, c := range chains {
-		t.chains = append(t.chains, &chain{Chain: c})
+		isSocket := c.Listener != nil && c.Listener.GetApiListener() == nil
+		t.chains = append(t.chains, &chain{Chain: c, isOnlyForEnvoy: isSocket && hasAPIListener})
 	}
 	linkChains(t.chains)
 	return t

@@ -29,12 +29,12 @@ func (c *chain) target() string {
 
 // TargetHost returns the virtual host that a gRPC client selects for an API listener, or nil if none matches its target.
 // known is false if the input does not show the target or the routes.
-func TargetHost(c *deployment.Chain) (host *routev3.VirtualHost, known bool) {
+func TargetHost(c *deployment.Chain, library diag.Library) (host *routev3.VirtualHost, known bool) {
 	target := (&chain{Chain: c}).target()
 	if target == "" || c.Config == nil {
 		return nil, false
 	}
-	return findHost(c.Config, &received{host: target}, diag.GRPC), true
+	return findHost(c.Config, &received{host: target, library: library}, diag.GRPC), true
 }
 
 // GRPCFlows is Flows for a gRPC client. If there are API listeners, it returns only the routes that their targets select. A
@@ -57,7 +57,7 @@ func (t *Table) GRPCFlows(listener string) []*Flow {
 
 // targetFlows returns the flows of the virtual host that an API listener's target selects, or all if that is unknown.
 func (c *chain) targetFlows() []*Flow {
-	host, known := TargetHost(c.Chain)
+	host, known := TargetHost(c.Chain, diag.GRPCGo)
 	switch {
 	case !known:
 		return c.flows()

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -85,7 +86,7 @@ func (s *Set) FollowTargets(get Getter) {
 func (s *Set) TargetClusters() (names []string, areAll bool) {
 	var all []string
 	for _, c := range s.chains() {
-		selected, _ := route.TargetHost(c)
+		selected, _ := route.TargetHost(c, diag.GRPCGo)
 		for _, host := range c.Config.GetVirtualHosts() {
 			clusters := clustersOf(host)
 			all = append(all, clusters...)

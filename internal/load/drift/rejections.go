@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -30,7 +31,7 @@ func (r *Reason) blame(found Rejection) {
 }
 
 func (s *snapshot) validation() validate.Options {
-	return validate.Options{Clients: []diag.Client{s.client}, EnvoyVersion: s.envoyVersion(), CustomTypes: []string{"*"}}
+	return validate.Options{Clients: []diag.Client{s.client}, Libraries: s.library(), EnvoyVersion: s.envoyVersion(), CustomTypes: []string{"*"}}
 }
 
 // rejections returns the findings that decide the rejections in a report.
@@ -77,3 +78,6 @@ func (s *snapshot) findRejected(fetched *source.Fetched, server string) {
 		s.found.remove(CodeRejectedEarlier, allLDS)
 	}
 }
+
+// library is that of a gRPC client.
+func (s *snapshot) library() diag.Libraries { return grpclib.OfUserAgent(s.node.GetUserAgentName()) }

@@ -114,7 +114,7 @@ func (s *snapshot) predictSubset(c *cluster, match map[string]any) (*simulate.Re
 	if local := s.clusters[s.localCluster]; local != nil {
 		r.Dumped.Assignments = map[string]*eds.Resource{local.name: local.resource()}
 	}
-	options := &simulate.Options{EnvoyVersion: s.envoyVersion(), MetadataMatch: match, AssumeAccepted: true} // the proxy is already running the cluster
+	options := &simulate.Options{EnvoyVersion: s.envoyVersion(), Libraries: s.library(), MetadataMatch: match, AssumeAccepted: true} // the proxy is already running the cluster
 	result, err := simulate.FromResource(r, s.client, options)
 	if err == nil && !result.Accepted() {
 		err = errors.New(result.Message)

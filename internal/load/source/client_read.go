@@ -78,6 +78,9 @@ func (c *Client) readGRPC(ctx context.Context, purpose Purpose) (*Snapshot, erro
 	s := fromCSDS(configs, c.Names)
 	s.Clients = configs
 	s.State = admindump.InspectCSDS(clients...)
+	if len(configs) > 0 {
+		s.State.UserAgent = configs[0].Node.GetUserAgentName()
+	}
 	s.Subjects = applied.Subjects(c.Names, clusters)
 	s.learnNames(clusters)
 	return s, nil

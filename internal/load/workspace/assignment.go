@@ -18,8 +18,9 @@ import (
 // Assignment is a resource that can be simulated, with the settings that apply to its file.
 type Assignment struct {
 	*eds.Resource
-	Validation validate.Options
-	Deployment *deployment.Deployment // nil if the assignment has no cluster
+	Validation       validate.Options
+	Deployment       *deployment.Deployment // nil if the assignment has no cluster
+	HasDefaultClient bool                   // the user has chosen none
 
 	hasContext bool // see File.hasContext
 }

@@ -118,7 +118,7 @@ func (w *Workspace) signsOfDirectory(dir string, known []*File) *clientSigns {
 	switch {
 	case w.config.External[known[0].Name] != nil: // a live source was asked as Envoy
 		signs.envoy = known[0].Name
-	case w.isInTree(known[0]) && !signs.hasProxy:
+	case w.isInTree(known[0]) && (!signs.hasProxy || signs.apiListener != ""):
 		if others := w.readSiblings(known, signs.apiListener != ""); len(others) > 0 {
 			signs = findClientSigns(slices.Concat(known, others))
 		}

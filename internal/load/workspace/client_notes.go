@@ -15,10 +15,9 @@ import (
 const (
 	codeClientInferred = "client-inferred"
 	codeEnvoyToo       = "envoy-too"
-	codeGRPCUnchecked  = "grpc-unchecked"
 )
 
-// ClientNotes say why some files are judged for gRPC, and which API listeners are not.
+// ClientNotes say why some files are judged for gRPC.
 func ClientNotes(files ...*File) diag.Notes { return clientNotes(files, nil) }
 
 // CheckedClientNotes is ClientNotes for the directories of some of an inventory's files. It adds what Envoy would reject there.
@@ -41,7 +40,7 @@ func (f *File) isForEnvoyToo() bool {
 
 // clientNotes takes the verdicts on the files that have become gRPC's.
 func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
-	var used, unused, forEnvoy, forBoth []string
+	var used, forBoth []string
 	for _, f := range files {
 		switch {
 		case f.isForEnvoyToo():
@@ -52,9 +51,6 @@ func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
 		case f.signs != nil && f.signs.areMixed():
 			const format = "the client is Envoy, because of %s, and also gRPC for what the API listener in %s leads to; use --client to choose one"
 			notes.Add(diag.Notef(codeClientInferred, format, f.signs.envoy, f.signs.apiListener))
-		case f.signs != nil && f.signs.apiListener != "":
-			unused = append(unused, f.signs.apiListener)
-			forEnvoy = append(forEnvoy, f.signs.envoy)
 		}
 	}
 	list := func(names []string) string { return phrase.List(grouping.Distinct(names), phrase.Few) }
@@ -70,10 +66,6 @@ func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
 		const format = "the assignments in %s are judged for Envoy too, because they have neither a route nor locality weights; " +
 			"to choose one client, add an entry such as {paths: [FILE], flags: {client: envoy}} under overrides in .edsctl.yaml"
 		notes.Add(diag.Notef(codeEnvoyToo, format, list(forBoth)))
-	}
-	if len(unused) > 0 {
-		notes.Add(diag.Notef(codeGRPCUnchecked, "the client is Envoy, because of %s; use --client grpc or --client all to check the API listener in %s",
-			list(forEnvoy), list(unused)))
 	}
 	return notes
 }

@@ -22,22 +22,24 @@ import (
 type clientSigns struct {
 	apiListener string // the first file with a listener for gRPC clients
 	envoy       string // the first file with something that only Envoy can use
-	hasProxy    bool   // that is a bootstrap or a listener, so no further file can change the client
+	hasProxy    bool   // that is a bootstrap or a listener
 
-	routed map[string]bool // the names of the assignments that routes lead to, unless there is a proxy
+	routed  map[string]bool // the names of the assignments that routes lead to; beside a proxy, only those of API listeners count
+	routing map[string]bool // beside a proxy, the files with API listeners or their routes
 }
 
 func (s *clientSigns) chooseGRPC() bool { return s.apiListener != "" && s.envoy == "" }
 
-// areMixed reports whether there is an API listener, and the only sign of Envoy is a cluster that gRPC would never ask for.
-func (s *clientSigns) areMixed() bool { return s.apiListener != "" && s.envoy != "" && !s.hasProxy }
+// areMixed reports whether there is an API listener beside something that only Envoy can use.
+func (s *clientSigns) areMixed() bool { return s.apiListener != "" && s.envoy != "" }
 
 // addGRPC has gRPC judge a file of a mixed directory too, apart from the clusters and assignments that no route leads to.
 func (s *clientSigns) addGRPC(f *File) {
 	isUnrouted := func(r *eds.Resource) bool {
 		return (r.Kind() == eds.KindAssignment || r.Cluster != nil) && !s.routed[r.Name]
 	}
-	if !slices.ContainsFunc(f.Resources, isUnrouted) {
+	isOnlyForProxy := s.hasProxy && len(f.Listeners())+len(f.RouteConfigs()) > 0 && !s.routing[f.Name]
+	if !isOnlyForProxy && !slices.ContainsFunc(f.Resources, isUnrouted) {
 		f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
 		return
 	}
@@ -67,10 +69,20 @@ func findClientSigns(files []*File) *clientSigns {
 	}
 
 	s.hasProxy = s.envoy != ""
-	if s.chooseGRPC() {
-		routed := routedClusters(files)
+	switch {
+	case s.chooseGRPC():
+		routed := routedClusters(files, allChains(files))
 		s.envoy = findEnvoyCluster(files, routed)
 		s.routed = assignmentNames(files, routed)
+	case s.areMixed():
+		chains := apiChains(files)
+		s.routed = assignmentNames(files, routedClusters(files, chains))
+		s.routing = map[string]bool{}
+		for _, c := range chains {
+			for _, part := range c.Parts {
+				s.routing[part.File] = true
+			}
+		}
 	}
 	return s
 }
@@ -119,13 +131,34 @@ func findEnvoyCluster(files []*File, routed map[string]deployment.Usage) string 
 	return ""
 }
 
-// routedClusters counts every route of some files, because a misspelt name may have detached it from its listener.
-func routedClusters(files []*File) map[string]deployment.Usage {
-	var chains []*deployment.Chain
-	var aggregates []*eds.Cluster
+// allChains has every route of some files, because a misspelt name may have detached it from its listener.
+func allChains(files []*File) (chains []*deployment.Chain) {
 	unlinked := func(string) *eds.RouteConfig { return nil }
 	for _, f := range files {
 		chains = append(chains, deployment.Chains(f.Listeners(), f.RouteConfigs(), unlinked)...)
+	}
+	return chains
+}
+
+// apiChains returns the API listeners of some files, with their routes.
+func apiChains(files []*File) []*deployment.Chain {
+	var listeners []eds.Listener
+	routes := map[string]*eds.RouteConfig{}
+	for _, f := range files {
+		listeners = append(listeners, f.Listeners()...)
+		for _, c := range f.RouteConfigs() {
+			routes[c.Message.GetName()] = &c
+		}
+	}
+
+	listeners = slices.DeleteFunc(listeners, func(l eds.Listener) bool { return l.Message.GetApiListener() == nil || isEnvoyListener(l.Message) })
+	return deployment.Chains(listeners, nil, func(name string) *eds.RouteConfig { return routes[name] })
+}
+
+// routedClusters returns the clusters that some chains lead to, also through the aggregate clusters of some files.
+func routedClusters(files []*File, chains []*deployment.Chain) map[string]deployment.Usage {
+	var aggregates []*eds.Cluster
+	for _, f := range files {
 		for _, r := range clusterEntries(f) {
 			if r.IsAggregate() {
 				aggregates = append(aggregates, r.Cluster)

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -22,12 +23,15 @@ func (f *File) IsClientStatus() bool {
 }
 
 // completeClientStatus gives a saved status what a live one has: gRPC as its client, and a problem for each listener that it
-// holds but cannot use.
+// holds but cannot use. Either is judged as its own library, unless the user has named some.
 func (f *File) completeClientStatus() {
 	if !f.IsClientStatus() {
 		return
 	}
 
+	if f.Profile.Validation.Libraries == diag.AllLibraries {
+		f.Profile.Validation.Libraries = grpclib.OfUserAgent(f.State().UserAgent)
+	}
 	if f.Profile.HasDefaultClient {
 		f.Profile.Validation.Clients = []diag.Client{diag.GRPC}
 		f.Profile.HasDefaultClient = false

@@ -176,7 +176,7 @@ func (w *Workspace) optionsFor(f *File) validate.Options {
 	}
 	options := w.config.ProfileFor(f.Name).Validation
 	options.Clients, options.MayNotBeForGRPC = f.Profile.Validation.Clients, f.Profile.Validation.MayNotBeForGRPC
-	options.OtherClients = f.Profile.Validation.OtherClients
+	options.Libraries, options.OtherClients = f.Profile.Validation.Libraries, f.Profile.Validation.OtherClients
 	options.Deployments = f.Deployments
 	options.FileLevels = map[string]map[string]diag.Severity{}
 	for _, name := range slices.Compact(linked) {

@@ -21,6 +21,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -100,12 +101,12 @@ type grpcChoice struct {
 type grpcChain []grpcChoice
 
 // grpcConvert returns the service config that grpc-go makes of a list of policies, its meaning and where its parts came from.
-func grpcConvert(list *clusterv3.LoadBalancingPolicy, at diag.Path) (config json.RawMessage, p Config, chain grpcChain, cause *Refusal) {
-	chain, cause = grpcSelect(list, at)
+func grpcConvert(client grpclib.Client, list *clusterv3.LoadBalancingPolicy, at diag.Path) (config json.RawMessage, p Config, chain grpcChain, cause *Refusal) {
+	chain, cause = grpcSelect(client, list, at)
 	wrappers := chain
 	if cause == nil {
 		wrappers = chain[:len(chain)-1]
-		config, p, cause = chain[len(chain)-1].leaf()
+		config, p, cause = chain[len(chain)-1].leaf(client)
 	}
 	for _, c := range slices.Backward(wrappers) {
 		if cause != nil {
@@ -121,9 +122,9 @@ func grpcConvert(list *clusterv3.LoadBalancingPolicy, at diag.Path) (config json
 }
 
 // grpcSelect follows wrr_locality inwards. With a refusal, the chain is the wrappers around the list that has the fault.
-func grpcSelect(list *clusterv3.LoadBalancingPolicy, at diag.Path) (chain grpcChain, cause *Refusal) {
+func grpcSelect(client grpclib.Client, list *clusterv3.LoadBalancingPolicy, at diag.Path) (chain grpcChain, cause *Refusal) {
 	for len(chain) < grpcMaxDepth {
-		c, cause := grpcFirstSupported(list, at)
+		c, cause := grpcFirstSupported(client, list, at)
 		if cause != nil {
 			return chain, cause
 		}
@@ -138,7 +139,8 @@ func grpcSelect(list *clusterv3.LoadBalancingPolicy, at diag.Path) (chain grpcCh
 }
 
 // grpcFirstSupported decodes the first entry that gRPC has a policy for.
-func grpcFirstSupported(list *clusterv3.LoadBalancingPolicy, at diag.Path) (grpcChoice, *Refusal) {
+func grpcFirstSupported(client grpclib.Client, list *clusterv3.LoadBalancingPolicy, at diag.Path) (grpcChoice, *Refusal) {
+	none := &Refusal{Rule: grpcUnsupported, Path: at, Message: "no supported policy found in policy list +<dump>"}
 	for i, item := range list.GetPolicies() {
 		config := item.GetTypedExtensionConfig().GetTypedConfig()
 		c := grpcChoice{grpcPolicyTypes[config.GetTypeUrl()], at.Field("policies").Index(i).Field("typed_extension_config.typed_config")}
@@ -151,11 +153,14 @@ func grpcFirstSupported(list *clusterv3.LoadBalancingPolicy, at diag.Path) (grpc
 		if s, ok := c.message.(envoyapi.TypedStruct); ok {
 			c.registered = envoyapi.MessageName(s.GetTypeUrl())
 		}
-		if grpcCustom[c.registered] != "" {
+		switch name := grpcCustom[c.registered]; {
+		case name == "least_request" && client.Has(grpclib.LacksLeastRequest):
+			none.Words = needsFallback
+		case name != "":
 			return c, nil
 		}
 	}
-	return grpcChoice{}, &Refusal{Rule: grpcUnsupported, Path: at, Message: "no supported policy found in policy list +<dump>"}
+	return grpcChoice{}, none
 }
 
 func (c grpcChoice) policy() Config {
@@ -163,7 +168,7 @@ func (c grpcChoice) policy() Config {
 }
 
 // leaf converts the innermost choice.
-func (c grpcChoice) leaf() (json.RawMessage, Config, *Refusal) {
+func (c grpcChoice) leaf(client grpclib.Client) (json.RawMessage, Config, *Refusal) {
 	p := c.policy()
 	refuse := func(rule, field, format string, args ...any) (json.RawMessage, Config, *Refusal) {
 		return nil, Config{}, &Refusal{Rule: rule, Path: c.at.Field(field), Message: fmt.Sprintf(format, args...)}
@@ -184,7 +189,8 @@ func (c grpcChoice) leaf() (json.RawMessage, Config, *Refusal) {
 			p.ChoiceCount = &n
 		}
 	case *ringhashv3.RingHash:
-		if m.GetHashFunction() != ringhashv3.RingHash_XX_HASH {
+		isDefault := m.GetHashFunction() == ringhashv3.RingHash_DEFAULT_HASH && client.Has(grpclib.AllowsDefaultHash)
+		if m.GetHashFunction() != ringhashv3.RingHash_XX_HASH && !isDefault {
 			return refuse("grpc-ring-hash-function", "hash_function", "unsupported ring_hash hash function %v", m.GetHashFunction())
 		}
 		p.LocalityWeighted = true

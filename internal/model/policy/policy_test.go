@@ -8,6 +8,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
 )
 
@@ -114,7 +115,7 @@ func TestPolicies(t *testing.T) {
 			if got := policyWords(policy.ForEnvoy(m, 40)); got != tt.envoy {
 				t.Errorf("Envoy\n got %s\nwant %s", got, tt.envoy)
 			}
-			if got := policyWords(policy.ForGRPC(m)); got != tt.grpc {
+			if got := policyWords(policy.ForGRPC(grpclib.Client{}, m)); got != tt.grpc {
 				t.Errorf("gRPC\n got %s\nwant %s", got, tt.grpc)
 			}
 		})
@@ -143,10 +144,10 @@ func TestGRPCDepth(t *testing.T) {
 		}
 		return extension(p)
 	}
-	if p := policy.ForGRPC(clusterOf(t, nested(15))); len(p.Refusals) != 0 || len(p.Chain()) != 16 {
+	if p := policy.ForGRPC(grpclib.Client{}, clusterOf(t, nested(15))); len(p.Refusals) != 0 || len(p.Chain()) != 16 {
 		t.Errorf("15 wrappers: %v, %+v", p.Chain(), p.Refusals)
 	}
-	if p := policy.ForGRPC(clusterOf(t, nested(16))); len(p.Refusals) != 1 || !strings.Contains(p.Refusals[0].Message, "exceeds max depth") {
+	if p := policy.ForGRPC(grpclib.Client{}, clusterOf(t, nested(16))); len(p.Refusals) != 1 || !strings.Contains(p.Refusals[0].Message, "exceeds max depth") {
 		t.Errorf("16 wrappers: %v, %+v", p.Chain(), p.Refusals)
 	}
 }

@@ -16,9 +16,11 @@ import (
 func SavedCSDS(root document.Node) (state *State, held []document.Node) {
 	var clients [][]ClientEntry
 	var all []document.Node
+	userAgent := ""
 	for _, config := range append(envoyjson.Items(envoyjson.Child(root, "config")), root) {
 		entries := envoyjson.Items(envoyjson.Child(config, "generic_xds_configs"))
-		if envoyjson.TextOf(envoyjson.Child(config, "node"), "user_agent_name") == "envoy" { // a control plane's report on a proxy
+		userAgent = cmp.Or(envoyjson.TextOf(envoyjson.Child(config, "node"), "user_agent_name"), userAgent)
+		if userAgent == "envoy" { // a control plane's report on a proxy
 			return nil, nil
 		}
 		clients = append(clients, savedEntries(entries))
@@ -30,7 +32,10 @@ func SavedCSDS(root document.Node) (state *State, held []document.Node) {
 	if !slices.ContainsFunc(slices.Concat(clients...), hasStatus) {
 		return nil, nil
 	}
-	return InspectCSDS(clients...), distinctResources(all)
+
+	state = InspectCSDS(clients...)
+	state.UserAgent = userAgent
+	return state, distinctResources(all)
 }
 
 func savedEntries(nodes []document.Node) []ClientEntry {

@@ -162,6 +162,7 @@ type factKey struct {
 type State struct {
 	Facts          []*Fact // at most one for each code and resource
 	IsGRPC         bool    // the facts come from the status of a gRPC process
+	UserAgent      string  // of that process
 	Unchecked      []Check // for lack of evidence
 	Limit          string  // why checks were skipped, if there is one cause
 	ShowsListeners bool    // the pages list the listeners, even if there are none

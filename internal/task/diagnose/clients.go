@@ -17,6 +17,14 @@ func RunForClients(ctx context.Context, config workspace.Config, args []string, 
 		return nil, in.err
 	}
 
+	if i := slices.IndexFunc(in.inv.Files, (*workspace.File).IsClientStatus); i >= 0 {
+		libraries := in.inv.Files[i].Profile.Validation.Libraries // the other inputs are what that client gets
+		config = withProfiles(config, func(p *workspace.Profile) { p.Validation.Libraries = libraries })
+		if in = openInputs(ctx, config, args); in.inv == nil {
+			return nil, in.err
+		}
+	}
+
 	selected := in.clients(config)
 	run := func(client diag.Client) (*Report, error) {
 		q.Client = client
@@ -96,13 +104,19 @@ func narrowClients(clients []diag.Client, config workspace.Config, q Question) [
 
 // onlyFor makes a workspace validate for one client, because the severity of a finding is that for the worst affected one.
 func onlyFor(client diag.Client, config workspace.Config) workspace.Config {
-	config.Profile.Validation.Clients = []diag.Client{client}
-	config.Profile.HasDefaultClient = false
+	return withProfiles(config, func(p *workspace.Profile) {
+		p.Validation.Clients = []diag.Client{client}
+		p.HasDefaultClient = false
+	})
+}
+
+// withProfiles changes the profile of every file.
+func withProfiles(config workspace.Config, change func(*workspace.Profile)) workspace.Config {
+	change(&config.Profile)
 	if profileFor := config.ProfileFor; profileFor != nil {
 		config.ProfileFor = func(name string) workspace.Profile {
 			p := profileFor(name)
-			p.Validation.Clients = []diag.Client{client}
-			p.HasDefaultClient = false
+			change(&p)
 			return p
 		}
 	}

@@ -79,6 +79,12 @@ func (c *Checker) Event(ev *xds.Event) error {
 	c.validate(all, responses)
 	c.store(all, ev)
 	if c.Client == diag.GRPC {
+		if c.Options.Libraries&^diag.LibrariesOf(diag.GRPCGo) != 0 { // on the wire, the client is grpc-go
+			asGo := &Checker{Options: c.Options}
+			asGo.Options.Libraries = 0
+			all = grouping.Map(all, func(one checked) checked { return checked{resource: one.resource, index: one.index} })
+			asGo.validate(all, responses)
+		}
 		return grpcNACK(all)
 	}
 	return envoyNACK(responses.Faults(first))

@@ -143,7 +143,7 @@ func (c clusterIndex) Complete() bool { return true }
 
 func (c *Checker) simulationOptions() *simulate.Options {
 	// The checker already has the verdict.
-	return &simulate.Options{EnvoyVersion: c.Options.EnvoyVersion, Getenv: c.Options.Getenv, Force: true, AssumeAccepted: true}
+	return &simulate.Options{EnvoyVersion: c.Options.EnvoyVersion, Getenv: c.Options.Getenv, Libraries: c.Options.Libraries, Force: true, AssumeAccepted: true}
 }
 
 func (c *Checker) simulate(r *eds.Resource) *version { return c.simulateWith(r, c.simulationOptions()) }

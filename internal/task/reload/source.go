@@ -237,7 +237,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 		}
 	}
 
-	state.Notes = s.newNotes(loaded)
+	state.Notes = append(s.newNotes(loaded), state.Notes...)
 	s.started, s.good, s.kept, s.empty = true, next, round.kept, !round.holds
 	s.gaps, s.known, s.holds = gaps, known, holds
 	s.recheck = round.nextRecheck(holds)
@@ -301,6 +301,7 @@ func (s *Source) compare(next map[string]servedAssignment, r *round) State {
 		default:
 			continue
 		}
+		state.Notes = append(state.Notes, s.libraryNotes(next[name])...)
 		if s.ignoresWeights(next[name]) {
 			state.WeightsIgnored = append(state.WeightsIgnored, name)
 		}

@@ -120,7 +120,7 @@ func (s *Source) verdict(r *eds.Resource) (file, why string) {
 
 	for _, c := range options.Clients {
 		v := report.Resources[0].Verdicts[c]
-		if v.Kind == diag.Accept {
+		if v.Kind == diag.Accept || c == diag.GRPC && someLibraryAccepts(r, options) {
 			continue
 		}
 		doesNotApply := v.Kind == diag.NotApplicable && !r.Unreadable
@@ -142,6 +142,30 @@ func (s *Source) verdict(r *eds.Resource) (file, why string) {
 		return r.File, describeVerdict(c, v) + ": " + v.Message
 	}
 	return r.File, ""
+}
+
+// someLibraryAccepts reports whether one of several selected libraries of gRPC accepts a resource.
+func someLibraryAccepts(r *eds.Resource, options validate.Options) bool {
+	libraries := options.Libraries.Selected()
+	return len(libraries) > 1 && slices.ContainsFunc(libraries, func(library diag.Library) bool {
+		options.Libraries = diag.LibrariesOf(library)
+		return validate.Judge(r, options).Verdicts[diag.GRPC].Kind == diag.Accept
+	})
+}
+
+// libraryNotes says that only some of the selected libraries of gRPC accept an assignment that is served.
+func (s *Source) libraryNotes(a servedAssignment) diag.Notes {
+	r := served(a.resource, a.Assignment)
+	options := s.validation(r)
+	if !slices.Contains(options.Clients, diag.GRPC) {
+		return nil
+	}
+
+	cause := validate.Judge(r, options).Subjects[diag.GRPC].Cause
+	if cause == nil || !someLibraryAccepts(r, options) {
+		return nil
+	}
+	return diag.Notes{diag.Notef("some-libraries-reject", "%s is served, but some clients will reject it: %s [%s]", r.Name, cause.Message, cause.Rule)}
 }
 
 func describeVerdict(c diag.Client, v diag.Verdict) string {

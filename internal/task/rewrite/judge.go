@@ -143,7 +143,7 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 		return effect, err
 	}
 
-	if losesService(&result.Traffic[0]) {
+	if slices.ContainsFunc(result.Traffic, func(t diff.Traffic) bool { return losesService(&t) }) {
 		v.mode = ""
 		j.unserved = append(j.unserved, v)
 	}

@@ -49,7 +49,10 @@ func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContex
 	}
 	c.FalseAssertions = assertionsOf(violations)
 
-	return append(onRoute(c.route, violations...), p.checkLimits(r, c)...), nil
+	if violations = append(onRoute(c.route, violations...), p.checkLimits(r, c)...); len(violations) > 0 {
+		return violations, nil
+	}
+	return p.checkOtherLibraries(scope, r, *c)
 }
 
 func assertionsOf(violations []Violation) []string {

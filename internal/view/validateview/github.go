@@ -8,7 +8,6 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/view/layout"
 	"github.com/edsctl/edsctl/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -63,10 +62,8 @@ func githubLevel(s diag.Severity) string {
 // details is a finding's message with what the clients do and the hint, for formats that hold one text.
 func details(f *diag.Finding) string {
 	lines := []string{f.Message}
-	for _, client := range diag.Clients {
-		if o := f.Clients[client]; o.Effect != diag.None {
-			lines = append(lines, layout.JoinNonEmpty(": ", client.String(), lint.Consequence(f.Rule, client, o.Effect), phrase.ClientMessage(o.Message)))
-		}
+	for _, e := range effectsOf(f) {
+		lines = append(lines, layout.JoinNonEmpty(": ", e.who, e.consequence, phrase.ClientMessage(e.logged)))
 	}
 	if f.Hint != "" {
 		lines = append(lines, "hint: "+f.Hint)

@@ -34,7 +34,7 @@ type jsonResource struct {
 
 type jsonVerdicts struct {
 	Envoy      jsonVerdict  `json:"envoy"`
-	GRPC       jsonVerdict  `json:"grpc"`
+	GRPC       jsonVerdict  `json:"grpc"`                 // the worst of the selected libraries, or that of grpc-go if gRPC is not selected
 	Documented *jsonVerdict `json:"documented,omitempty"` // with --as-documented, for a client that has all of the original API
 }
 
@@ -64,6 +64,8 @@ type jsonFinding struct {
 	Message       string                       `json:"message"`
 	Hint          string                       `json:"hint,omitempty"`
 	Clients       report.ByClient[jsonOutcome] `json:"clients"`
+	// The effect on each selected library of gRPC, unless all three have the same.
+	Libraries map[string]string `json:"libraries,omitempty"`
 	// Fingerprint depends on the file, resource name, rule and path, so it does not change when lines move.
 	Fingerprint string   `json:"fingerprint"`
 	Fix         *jsonFix `json:"fix,omitempty"` // set if --fix repairs it
@@ -156,8 +158,8 @@ func findingJSON(f *diag.Finding) jsonFinding {
 		Rule: f.Rule, Severity: f.Severity.String(), File: f.File,
 		Line: f.Span.Start.Line, Column: f.Span.Start.Column, EndLine: f.Span.End.Line, EndColumn: f.Span.End.Column,
 		Resource: f.Resource, Path: f.Path.String(), Message: f.Message, Hint: f.Hint,
-		Clients:     report.ByClient[jsonOutcome]{Envoy: outcomeJSON(f.Clients[diag.Envoy]), GRPC: outcomeJSON(f.Clients[diag.GRPC])},
-		Fingerprint: f.Fingerprint,
+		Clients:   report.ByClient[jsonOutcome]{Envoy: outcomeJSON(f.Clients[diag.Envoy]), GRPC: outcomeJSON(f.Clients[diag.GRPC])},
+		Libraries: libraryEffects(f), Fingerprint: f.Fingerprint,
 	}
 	if f.ResourceIndex >= 0 {
 		out.ResourceIndex = &f.ResourceIndex

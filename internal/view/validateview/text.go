@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/internal/view/layout"
 	"github.com/edsctl/edsctl/internal/view/report"
@@ -107,13 +106,10 @@ func (t *findingWriter) finding(f *diag.Finding) {
 	if f.Hint != "" {
 		t.message(indent, layout.Span{Text: "hint:", Style: layout.Bold | layout.Green}, layout.Span{Text: " " + bounded(f.Hint)})
 	}
-	for _, client := range diag.Clients {
-		outcome := f.Clients[client]
-		if outcome.Effect == diag.None || t.brief {
-			continue
+	if !t.brief {
+		for _, e := range effectsOf(f) {
+			t.message(indent, layout.Strong(e.who+":"), layout.Span{Text: " " + layout.JoinNonEmpty(": ", e.consequence, t.logged(e.logged))})
 		}
-		words := layout.JoinNonEmpty(": ", lint.Consequence(f.Rule, client, outcome.Effect), t.logged(outcome.Message))
-		t.message(indent, layout.Strong(client.String()+":"), layout.Span{Text: " " + words})
 	}
 	for _, c := range t.consequences[f] {
 		t.message(indent, layout.Span{Text: "resulting "}, layout.SeveritySpan(c.Severity),

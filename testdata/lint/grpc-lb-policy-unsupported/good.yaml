@@ -2,4 +2,4 @@ name: backend
 type: EDS
 connect_timeout: 1s
 eds_cluster_config: {eds_config: {ads: {}}}
-lb_policy: LEAST_REQUEST
+lb_policy: RING_HASH

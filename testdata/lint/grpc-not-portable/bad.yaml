@@ -1,11 +1,9 @@
 cluster_name: backend
-policy: {drop_overloads: [{drop_percentage: {numerator: 50}}]}
 endpoints:
 - locality: {zone: a}
   load_balancing_weight: 1
   lb_endpoints:
   - endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 8080}}}
-  - endpoint: {address: {socket_address: {address: web.example, port_value: 8080}}}
 - locality: {zone: b}
   lb_endpoints:
   - endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 8080}}}

@@ -1,5 +1,4 @@
 cluster_name: backend
-policy: {drop_overloads: [{category: throttle, drop_percentage: {numerator: 50}}]}
 endpoints:
 - locality: {zone: a}
   load_balancing_weight: 1

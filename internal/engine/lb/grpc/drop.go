@@ -26,6 +26,9 @@ func Drops(drops []Drop) (shares []DropShare, pass float64) {
 	pass = 1
 	for _, d := range drops {
 		perMillion := PerMillion(d.Numerator, d.Denominator)
+		if d.Wraps {
+			perMillion = min(d.Numerator*PerMillion(1, d.Denominator), million)
+		}
 		p := float64(perMillion) / million
 		shares = append(shares, DropShare{Category: d.Category, PerMillion: perMillion, Share: pass * p})
 		pass *= 1 - p

@@ -1,4 +1,4 @@
-// Package grpc is the model of grpc-go's xDS load balancing over plain structs: from the localities of one assignment
+// Package grpc is the model of gRPC's xDS load balancing over plain structs: from the localities of one assignment
 // to the share of each endpoint, the dropped and the unavailable fraction, and the picks of its pickers.
 //
 // The order of decisions is that of grpc-go's policy tree: the priority policy takes the first priority that can be
@@ -63,6 +63,7 @@ type Locality struct {
 	Priority              uint32
 	Weight                uint32
 	Endpoints             []Endpoint
+	Skipped               string // why its Weight is 0, if another was written
 }
 
 // Drop is one drop category.
@@ -70,6 +71,7 @@ type Drop struct {
 	Category    string
 	Numerator   uint32
 	Denominator uint32 // 100, 10000 or 1000000
+	Wraps       bool   // the client converts the rate to millionths in 32 bits
 }
 
 // Assignment is what gRPC keeps of a ClusterLoadAssignment, in document order.
@@ -106,6 +108,14 @@ type Policy struct {
 	// RawWeights: GRPC_EXPERIMENTAL_PF_WEIGHTED_SHUFFLING is false, so that endpoint weights are the uint32 products of
 	// before A113.
 	RawWeights bool
+	// UsableWeights: the usable endpoints of a locality share all of its weight.
+	UsableWeights bool
+	// SortsLocalities: the localities of a priority are in the order of their names, not in that of the document.
+	SortsLocalities bool
+	// LimitsWeightSum: all RPCs fail if the weights of the localities that wrr_locality picks from exceed 32 bits.
+	LimitsWeightSum bool
+	// Failure, if set, is why the client cannot use the cluster at all.
+	Failure string
 	// MaxRequests is the circuit breaker of the Cluster's first DEFAULT threshold; nil is the default 1024. Requests of
 	// the model do not overlap, so only 0 has an effect: it refuses everything (A32).
 	MaxRequests *uint32

@@ -23,17 +23,22 @@ func (r *Result) distribute(pass float64) {
 // distributeLocalities is weighted_target: a random locality among those that are READY, in proportion to their
 // weights (weightedaggregator, build), then the child policy. A locality keeps its whole weight with one endpoint left.
 func (r *Result) distributeLocalities(pass float64, p Priority) {
-	var sum uint64
-	for _, l := range p.Localities {
-		if r.localityUp(l) {
-			sum += uint64(r.m.a.Localities[l].Weight)
-		}
-	}
+	sum := r.weightUp(p)
 	for _, l := range p.Localities {
 		if r.localityUp(l) {
 			r.pickAmong(pass*float64(r.m.a.Localities[l].Weight)/float64(sum), r.usable([]int{l}))
 		}
 	}
+}
+
+// weightUp is the sum of the weights of the localities that are READY.
+func (r *Result) weightUp(p Priority) (sum uint64) {
+	for _, l := range p.Localities {
+		if r.localityUp(l) {
+			sum += uint64(r.m.a.Localities[l].Weight)
+		}
+	}
+	return sum
 }
 
 func (r *Result) localityUp(l int) bool {

@@ -12,7 +12,7 @@ type Priority struct {
 }
 
 // priorities groups the localities that gRPC sees (weight above 0) by priority, ascending (groupLocalitiesByPriority).
-func priorities(a *Assignment) []Priority {
+func priorities(a *Assignment, p Policy) []Priority {
 	var groups []Priority
 	index := map[uint32]int{}
 	for i := range a.Localities {
@@ -29,7 +29,16 @@ func priorities(a *Assignment) []Priority {
 		groups[at].Localities = append(groups[at].Localities, i)
 	}
 	slices.SortFunc(groups, func(a, b Priority) int { return cmp.Compare(a.Number, b.Number) })
+	if p.SortsLocalities {
+		for _, group := range groups {
+			slices.SortStableFunc(group.Localities, func(i, j int) int { return a.Localities[i].compare(&a.Localities[j]) })
+		}
+	}
 	return groups
+}
+
+func (l *Locality) compare(other *Locality) int {
+	return cmp.Or(cmp.Compare(l.Region, other.Region), cmp.Compare(l.Zone, other.Zone), cmp.Compare(l.SubZone, other.SubZone))
 }
 
 // active returns the index of the priority that gets everything: the first whose child becomes READY, and whether it

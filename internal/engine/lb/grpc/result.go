@@ -1,5 +1,7 @@
 package grpc
 
+import "math"
+
 // Ref names an endpoint by its place in the Assignment.
 type Ref struct{ Locality, Endpoint int }
 
@@ -52,9 +54,12 @@ type model struct {
 
 // Simulate computes the shares of all endpoints under the policy.
 func Simulate(a *Assignment, p Policy) *Result {
-	m := &model{a: a, p: p, groups: priorities(a)}
+	m := &model{a: a, p: p, groups: priorities(a, p)}
 	r := &Result{Priorities: m.groups, Active: -1, m: m}
 	r.allocate()
+	if p.Failure != "" {
+		return r.fail(p.Failure)
+	}
 	if err := p.configError(); err != nil {
 		return r.fail("failed to push new configuration: " + err.Error())
 	}
@@ -62,6 +67,10 @@ func Simulate(a *Assignment, p Policy) *Result {
 	r.explainIdle()
 	if !r.Ready {
 		return r.fail(m.unavailable(r.Active))
+	}
+	if p.LimitsWeightSum && p.WrrLocality > 0 && r.weightUp(r.Priorities[r.Active]) > math.MaxUint32 {
+		r.Ready = false
+		return r.fail("the weights of the localities add up to more than 32 bits")
 	}
 	pass := r.drops(true)
 	if r.refusesAll() {
@@ -106,11 +115,11 @@ func (r *Result) allocate() {
 		for i, l := range p.Localities {
 			localities[i] = &a.Localities[l]
 		}
-		weights := endpointWeights
+		weights := endpointWeights(localities, r.m.p.UsableWeights)
 		if r.m.p.RawWeights {
-			weights = rawWeights
+			weights = rawWeights(localities)
 		}
-		for i, w := range weights(localities) {
+		for i, w := range weights {
 			r.Weights[p.Localities[i]] = w
 		}
 	}

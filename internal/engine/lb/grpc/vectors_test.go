@@ -331,7 +331,7 @@ func TestDistribution(t *testing.T) {
 func checkGroups(t *testing.T) {
 	t.Helper()
 	a := &Assignment{Localities: []Locality{{Priority: 1, Weight: 1}, {Priority: 0, Weight: 1}, {Priority: 1, Weight: 1}, {Priority: 0, Weight: 1}}}
-	if got := fmt.Sprint(priorities(a)); got != "[{0 [1 3]} {1 [0 2]}]" {
+	if got := fmt.Sprint(priorities(a, Policy{})); got != "[{0 [1 3]} {1 [0 2]}]" {
 		t.Errorf("groups = %s", got)
 	}
 }

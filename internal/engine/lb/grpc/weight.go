@@ -13,7 +13,7 @@ func fixedPoint(part uint32, sum uint64) uint64 {
 
 // endpointWeights returns the endpoint weight attribute of A113 (configbuilder.go) of each endpoint of the localities
 // of one priority, in their order. Localities without a usable endpoint and endpoints that are not usable count in the
-// sums:
+// sums, the latter unless onlyUsable is set:
 //
 //	L = (locality weight << 31) / sum of the locality weights
 //	E = (endpoint weight << 31) / sum of the endpoint weights of the locality
@@ -21,7 +21,7 @@ func fixedPoint(part uint32, sum uint64) uint64 {
 //
 // Localities of weight 20 and 80 with endpoints of weight 90 and 10 each give 386547056, 42949672, 1546188226 and
 // 171798691. Only ring_hash and the shuffle of pick_first use it.
-func endpointWeights(localities []*Locality) [][]uint32 {
+func endpointWeights(localities []*Locality, onlyUsable bool) [][]uint32 {
 	var localitySum uint64
 	for _, l := range localities {
 		localitySum += uint64(l.Weight)
@@ -30,7 +30,9 @@ func endpointWeights(localities []*Locality) [][]uint32 {
 	for i, l := range localities {
 		var sum uint64
 		for j := range l.Endpoints {
-			sum += uint64(l.Endpoints[j].weight())
+			if l.Endpoints[j].Usable || !onlyUsable {
+				sum += uint64(l.Endpoints[j].weight())
+			}
 		}
 		share := fixedPoint(l.Weight, localitySum)
 		weights[i] = make([]uint32, len(l.Endpoints))

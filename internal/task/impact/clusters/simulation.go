@@ -8,10 +8,12 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/base/stage"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -35,6 +37,7 @@ func (c *Comparer) simulateUpdate(r *result.Result, u *update) error {
 	if err := setTraffic(r, u, u.Clients()); err != nil {
 		return err
 	}
+	c.noteGRPCOutage(r, u)
 	still := stillRejected(r.Traffic, c.Errors)
 	if still == nil {
 		return c.judgeUpdate(r, u)
@@ -52,6 +55,27 @@ func (c *Comparer) simulateUpdate(r *result.Result, u *update) error {
 	err := c.judgeUpdate(r, u)
 	r.AsAccepted, r.Traffic = r.SettledTraffic(), shown
 	return err
+}
+
+// noteGRPCOutage mentions an update that Envoy survives and that would fail every call of gRPC, if nothing shows the client.
+func (c *Comparer) noteGRPCOutage(r *result.Result, u *update) {
+	if u.Old == nil || u.New == nil || u.New.Cluster != nil || !u.NewUse.HasDefaultClient || slices.Contains(u.Clients(), diag.GRPC) {
+		return
+	}
+	if slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return t.NewVerdict != diag.Accept || t.Unavailable.After >= 1 }) {
+		return
+	}
+
+	var stopped diag.Libraries
+	for _, library := range diag.AllLibraries.Selected() {
+		if client := (grpclib.Client{Library: library}); client.CanServe(u.Old.Assignment) && !client.CanServe(u.New.Assignment) {
+			stopped |= diag.LibrariesOf(library)
+		}
+	}
+	if stopped != 0 {
+		c.Report.Notes.Add(diag.Notef("grpc-outage", "the change is judged for Envoy, but would fail every call to %s with %s; if that is a client, use --client all",
+			r.Name, phrase.Client(stopped.String())))
+	}
 }
 
 // stillRejected returns the traffic of the first client that rejects both versions. It returns nil if there is none, or if any

@@ -2,6 +2,7 @@ package result
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/internal/engine/diff"
@@ -15,7 +16,7 @@ const Negligible = 1e-9
 
 // ClientOf returns the client whose requests some traffic describes.
 func ClientOf(t *diff.Traffic) diag.Client {
-	if t.Client == diag.GRPC.String() {
+	if strings.HasPrefix(t.Client, diag.GRPC.String()) { // or one of its libraries
 		return diag.GRPC
 	}
 	return diag.Envoy

@@ -53,6 +53,9 @@ func (c *chainComparison) followRenames(before, after *simulate.Result) {
 }
 
 func renameCluster(r *simulate.Result, from, to string) {
+	for _, other := range r.Others {
+		renameCluster(other, from, to)
+	}
 	for i := range r.Endpoints {
 		if e := &r.Endpoints[i]; e.Cluster == from {
 			e.Cluster = to

@@ -86,6 +86,7 @@ func (c *chainComparison) trafficFrom(run flowSimulator, was, now *route.Flow) (
 		t := diff.Between(client, before, after)
 		t.AddNotes(measure.ZoneNote(c.proxies.New.Bootstrap, &t, c.proxies.New.Options)...)
 		traffic = append(traffic, t)
+		traffic = append(traffic, diff.OfOtherLibraries(before, after, diff.Between)...)
 	}
 	return traffic, nil
 }

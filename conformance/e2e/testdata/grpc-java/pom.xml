@@ -1,0 +1,13 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>edsctl</groupId>
+  <artifactId>e2e-client</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-xds</artifactId>
+      <version>1.86.0</version>
+    </dependency>
+  </dependencies>
+</project>

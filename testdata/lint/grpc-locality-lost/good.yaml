@@ -1,0 +1,11 @@
+cluster_name: backend
+endpoints:
+- locality: {zone: a}
+  load_balancing_weight: 1
+  lb_endpoints:
+  - endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 8080}}}
+- locality: {zone: a, sub_zone: standby}
+  priority: 1
+  load_balancing_weight: 1
+  lb_endpoints:
+  - endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 8080}}}
