@@ -73,6 +73,6 @@ func TestRunningClientIsJudgedAsItself(t *testing.T) {
 		status := saveIn(t, t.TempDir(), "status.yaml", "node: {user_agent_name: "+agent+"}\ngeneric_xds_configs:"+cluster)
 		expectRun(t, code, "", "validate", status)
 		expectRun(t, code, "", "validate", status, "--client=grpc")
-		expectRun(t, 1, "least_request needs", "validate", status, "--client=grpc-core")
+		expectRun(t, code, "", "validate", status, "--client=grpc-core")
 	}
 }

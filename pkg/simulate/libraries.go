@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// libraryTolerance is the part of the requests that two libraries may send to different places and still count as equal. It
+// libraryTolerance is the part of the requests that two libraries may send to different endpoints and still count as equal. It
 // covers the rounding of a ring's entries.
 const libraryTolerance = 0.005
 
@@ -43,31 +43,52 @@ func (o Options) ForLibrary(library diag.Library) *Options {
 // that differ from it.
 func forLibraries(client diag.Client, o *Options, simulate func(*Options) (*Result, error)) (*Result, error) {
 	first, err := simulate(o)
-	if err != nil || client != diag.GRPC || !first.Accepted() {
+	if err != nil || client != diag.GRPC {
 		return first, err
 	}
 
+	libraries := o.Libraries.Selected()[1:]
+	if !first.Accepted() {
+		libraries = sparedBy(first.Cause)
+	}
+
 	var differences []string
-	for _, library := range o.Libraries.Selected()[1:] {
+	for _, library := range libraries {
 		own := o.ForLibrary(library)
 		own.AssumeAccepted, own.Requests, own.Explain = true, 0, false // the verdict was that of all
 		other, err := simulate(own)
 		if err != nil {
 			return nil, err
 		}
-		if difference := largestDifference(first, other); difference != "" {
-			other.Client = library.String()
+
+		other.Client = library.String()
+		if !first.Accepted() {
+			first.Others = append(first.Others, other)
+		} else if difference := largestDifference(first, other); difference != "" {
 			first.Others = append(first.Others, other)
 			differences = append(differences, fmt.Sprintf("with %s, %s", library, difference))
 		}
 	}
 
 	if len(differences) > 0 {
-		note := diag.Notef(CodeLibrariesDiffer, "the shares are those of %s; %s", o.Libraries.First(), strings.Join(differences, "; "))
+		note := diag.Notef(CodeLibrariesDiffer, "gRPC's shares are those of %s; %s", o.Libraries.First(), strings.Join(differences, "; "))
 		note.Advice = "--client " + first.Others[0].Client + " to see all of its shares"
 		first.AddNotes(note)
 	}
 	return first, nil
+}
+
+// sparedBy returns the selected libraries that accept what the cause of a rejection is about. cause may be nil.
+func sparedBy(cause *diag.Finding) (libraries []diag.Library) {
+	if cause == nil || len(cause.ByLibrary) == 0 || cause.ByLibrary[0].Effect < diag.Reject {
+		return nil
+	}
+	for _, group := range cause.ByLibrary {
+		if group.Effect < diag.Reject {
+			libraries = append(libraries, group.Libraries.Selected()...)
+		}
+	}
+	return libraries
 }
 
 // CodeLibrariesDiffer is the code of the note that another selected library of gRPC has other shares.
@@ -94,7 +115,7 @@ func largestDifference(first, other *Result) string {
 
 	failed := [2]float64{first.Dropped + first.Unavailable, other.Dropped + other.Unavailable}
 	gain := func(both [2]float64) float64 { return both[1] - both[0] }
-	if math.Abs(gain(failed)) > libraryTolerance {
+	if math.Abs(gain(failed)) > 1e-9 {
 		return fmt.Sprintf("%s of the requests fail instead of %s", phrase.Percent(failed[1]), phrase.Percent(failed[0]))
 	}
 

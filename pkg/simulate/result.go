@@ -71,7 +71,8 @@ type Result struct {
 	Failures []Failure `json:"failures,omitzero"` // worst first
 	Capacity *Capacity `json:"capacity,omitempty"`
 
-	// Others are the results of the further libraries of Options.Libraries whose shares differ. Their Client is the library.
+	// Others are the results of the further libraries of Options.Libraries whose shares differ, or of those that accept
+	// what another rejects. Their Client is the library.
 	Others []*Result `json:"-"`
 
 	// LocalityWeighted is the result if the cluster uses locality weights. The simulate command sets it when the cluster is

@@ -1,8 +1,8 @@
 package librarycase
 
 import (
-	"strings"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 )

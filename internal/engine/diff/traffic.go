@@ -144,19 +144,26 @@ func (r *Result) simulate(p Pair, client diag.Client, before, after *simulate.Op
 	if err := errors.Join(errs[:]...); err != nil {
 		return Traffic{}, err
 	}
+
+	var t Traffic
 	if keepsOld(p, was, now) {
-		return keptTraffic(client, was, now), nil
+		t = keptTraffic(client, was, now)
+	} else {
+		t = r.traffic(client, was, now)
 	}
-	t := r.traffic(client, was, now)
 	t.others = OfOtherLibraries(was, now, r.traffic)
 	return t, nil
 }
 
-// OfOtherLibraries compares two results for each further library of gRPC whose shares differ from the first one's in either.
+// OfOtherLibraries compares two results for each further library of gRPC whose shares differ from the first one's in either, or
+// that accepts a version which another rejects. If both are rejected, the gate compares them as if they were not.
 func OfOtherLibraries(was, now *simulate.Result, compare func(client diag.Client, was, now *simulate.Result) Traffic) (traffic []Traffic) {
+	if !was.Accepted() && !now.Accepted() {
+		return nil
+	}
 	for _, library := range diag.AllLibraries.Names() {
 		before, after := was.OfClient(library), now.OfClient(library)
-		if after.Accepted() && (before != was || after != now) {
+		if before.Accepted() && after.Accepted() && (before != was || after != now) {
 			t := compare(diag.GRPC, before, after)
 			t.Client, t.Notes = library, nil
 			traffic = append(traffic, t)

@@ -185,3 +185,20 @@ func SameRuleAndField(a, b *diag.Finding) bool {
 	}
 	return a.Rule == b.Rule && slices.EqualFunc(a.Path, b.Path, func(x, y diag.Step) bool { return x.Name == y.Name })
 }
+
+// StopsMoreLibraries reports whether a library of gRPC rejects what a finding is about, and did not reject its old version.
+func StopsMoreLibraries(old, f *diag.Finding) bool {
+	return old != nil && f != nil && rejectingLibraries(f)&^rejectingLibraries(old) != 0
+}
+
+func rejectingLibraries(f *diag.Finding) (libraries diag.Libraries) {
+	if f.ByLibrary == nil && f.Clients[diag.GRPC].Effect >= diag.Reject {
+		return diag.AllLibraries
+	}
+	for _, group := range f.ByLibrary {
+		if group.Effect >= diag.Reject {
+			libraries |= group.Libraries
+		}
+	}
+	return libraries
+}

@@ -53,7 +53,7 @@ func TestTargetsThatShareRoutesKeepTheirVirtualHosts(t *testing.T) {
 	})
 
 	unavailable := map[string]float64{}
-	for _, f := range NewTable(chains).GRPCFlows("") {
+	for _, f := range NewTable(chains).GRPCFlows("", 0) {
 		unavailable[f.Name] = f.Split(diag.GRPC, nil, &simulate.Options{}).Unavailable
 	}
 	want := map[string]float64{"shop > shop > routes[0]": 0, "blog > blog > routes[0]": 0, "unmatched": 1}

@@ -61,7 +61,8 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value, o *
 
 	for _, library := range o.Libraries.Selected()[1:] {
 		own := f.split(client, runtime, o.ForLibrary(library)).Split
-		if own.Unavailable != split.Unavailable || !reflect.DeepEqual(own.Targets, split.Targets) {
+		isSame := own.Unavailable == split.Unavailable && reflect.DeepEqual(own.Targets, split.Targets)
+		if own.Verdict == nil && !isSame {
 			split.Others = append(split.Others, simulate.LibrarySplit{Library: library, Split: own})
 		}
 	}
@@ -156,7 +157,8 @@ func (s *splitter) admits(e entry) bool {
 	return false
 }
 
-// verdict returns why the client does not use the chain, or nil if it does.
+// verdict returns why the client does not use the chain, or nil if it does. Of several libraries, it speaks for the one that gives
+// the shares: validation has the verdict of all, and the gate needs the shares despite an old rejection by another.
 func (c *chain) verdict(client diag.Client, o *simulate.Options) *diag.Verdict {
 	switch {
 	case client == diag.Envoy:
@@ -166,11 +168,8 @@ func (c *chain) verdict(client diag.Client, o *simulate.Options) *diag.Verdict {
 	case c.isOnlyForEnvoy:
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC clients use only API listeners"}
 	}
-
-	for _, library := range o.Libraries.Selected() {
-		if why := c.grpcRejection(grpclib.Client{Library: library, Env: o.Getenv}); why != "" {
-			return &diag.Verdict{Kind: diag.Rejected, Message: why}
-		}
+	if why := c.grpcRejection(grpclib.Client{Library: o.Libraries.First(), Env: o.Getenv}); why != "" {
+		return &diag.Verdict{Kind: diag.Rejected, Message: why}
 	}
 	return nil
 }

@@ -39,32 +39,38 @@ func TargetHost(c *deployment.Chain, library diag.Library) (host *routev3.Virtua
 
 // GRPCFlows is Flows for a gRPC client. If there are API listeners, it returns only the routes that their targets select. A
 // target without a virtual host or a usable route has one flow, which fails.
-func (t *Table) GRPCFlows(listener string) []*Flow {
+func (t *Table) GRPCFlows(listener string, libraries diag.Libraries) []*Flow {
 	chains := keep(t.chains, func(c *chain) bool { return c.isAPIListener() && c.calledBy(listener) })
 	if len(chains) == 0 {
 		return t.Flows(listener)
 	}
 	var flows []*Flow
 	for _, c := range chains {
-		own := slices.DeleteFunc(c.targetFlows(), (*Flow).IsHTTPOnly)
-		if len(own) == 0 {
-			own = []*Flow{{Name: c.Name, chain: c, request: &Request{Method: "POST", Host: c.Name, Path: "/"}}}
+		var followed []*routev3.VirtualHost // the libraries rarely select different ones
+		for _, library := range libraries.Selected() {
+			host, known := TargetHost(c.Chain, library)
+			if !slices.Contains(followed, host) {
+				followed = append(followed, host)
+				flows = append(flows, c.targetFlows(host, known)...)
+			}
 		}
-		flows = append(flows, own...)
 	}
 	return flows
 }
 
 // targetFlows returns the flows of the virtual host that an API listener's target selects, or all if that is unknown.
-func (c *chain) targetFlows() []*Flow {
-	host, known := TargetHost(c.Chain, diag.GRPCGo)
+func (c *chain) targetFlows(host *routev3.VirtualHost, known bool) (flows []*Flow) {
 	switch {
 	case !known:
-		return c.flows()
-	case UnusableByGRPC(host) != "":
-		return nil
+		flows = c.flows()
+	case UnusableByGRPC(host) == "":
+		flows = c.hostFlows(host)
 	}
-	return c.hostFlows(host)
+
+	if flows = slices.DeleteFunc(flows, (*Flow).IsHTTPOnly); len(flows) == 0 {
+		return []*Flow{{Name: c.Name, chain: c, request: &Request{Method: "POST", Host: c.Name, Path: "/"}}}
+	}
+	return flows
 }
 
 // findByTarget is Find for a request without a host.

@@ -87,10 +87,11 @@ func (s *Set) TargetClusters() (names []string, areAll bool) {
 	var all []string
 	for _, c := range s.chains() {
 		selected, _ := route.TargetHost(c, diag.GRPCGo)
+		ofJava, _ := route.TargetHost(c, diag.GRPCJava) // it ranks wildcards differently
 		for _, host := range c.Config.GetVirtualHosts() {
 			clusters := clustersOf(host)
 			all = append(all, clusters...)
-			if selected == nil || host == selected {
+			if selected == nil || host == selected || host == ofJava {
 				names = append(names, clusters...)
 			}
 		}

@@ -53,7 +53,7 @@ func (w *Workspace) chooseClients(files, neighbours []*File) {
 	}
 
 	isUndecided := func(f *File) bool {
-		if !f.Profile.HasDefaultClient || !hasContent(f.File) || f.Log != nil {
+		if !f.Profile.HasDefaultClient && !f.narrowsLibraries() || !hasContent(f.File) || f.Log != nil {
 			return false
 		}
 		hasBootstrap := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Bootstrap != nil })
@@ -70,9 +70,13 @@ func (w *Workspace) chooseClients(files, neighbours []*File) {
 			if signs == nil {
 				signs = w.signsOfDirectory(dir, members)
 			}
+			if !f.Profile.HasDefaultClient && !signs.areMixed() {
+				continue
+			}
 			f.signs = signs
 			switch {
 			case signs.areMixed():
+				f.Profile.Validation.Clients = []diag.Client{diag.Envoy}
 				signs.addGRPC(f)
 			case !signs.chooseGRPC():
 			case signs.suggestEnvoyToo(f):
@@ -83,6 +87,13 @@ func (w *Workspace) chooseClients(files, neighbours []*File) {
 			}
 		}
 	}
+}
+
+// narrowsLibraries reports whether Envoy and only some libraries of gRPC were chosen for a file. In a directory with files for both,
+// each client then keeps its own.
+func (f *File) narrowsLibraries() bool {
+	options := &f.Profile.Validation
+	return len(options.Clients) > 1 && options.Libraries != 0 && options.Libraries != diag.AllLibraries
 }
 
 // groupByDirectory treats an input that is in no directory as a directory of its own.

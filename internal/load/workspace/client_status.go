@@ -23,15 +23,13 @@ func (f *File) IsClientStatus() bool {
 }
 
 // completeClientStatus gives a saved status what a live one has: gRPC as its client, and a problem for each listener that it
-// holds but cannot use. Either is judged as its own library, unless the user has named some.
+// holds but cannot use. Either is judged as its own library.
 func (f *File) completeClientStatus() {
 	if !f.IsClientStatus() {
 		return
 	}
 
-	if f.Profile.Validation.Libraries == diag.AllLibraries {
-		f.Profile.Validation.Libraries = grpclib.OfUserAgent(f.State().UserAgent)
-	}
+	f.Profile.Validation.Libraries = grpclib.OfUserAgent(f.State().UserAgent)
 	if f.Profile.HasDefaultClient {
 		f.Profile.Validation.Clients = []diag.Client{diag.GRPC}
 		f.Profile.HasDefaultClient = false

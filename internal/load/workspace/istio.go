@@ -280,7 +280,7 @@ func (p *Proxy) sidecarListener(r route.Request) (string, error) {
 // routes need a named listener.
 func (p *Proxy) Flows(listener string) []*route.Flow {
 	if p.sidecar() == nil && coverage.OnlyGRPC(p.Validation.Clients) {
-		return p.Routes().GRPCFlows(listener)
+		return p.Routes().GRPCFlows(listener, p.Validation.Libraries)
 	}
 
 	flows := p.Routes().Flows(listener)

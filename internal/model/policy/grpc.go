@@ -17,7 +17,7 @@ const grpcMaxDepth = 16
 const GRPCMaxChoiceCount = 10
 
 // needsFallback is why a library that lacks least_request refuses a cluster.
-const needsFallback = "least_request needs round_robin after it in load_balancing_policy"
+const needsFallback = "least_request needs a fallback: in load_balancing_policy, list it and then round_robin inside wrr_locality"
 
 // ForGRPC reads the policy of a cluster as a gRPC client does (A52). A refusal that is Late is none of the cluster: gRPC takes it
 // and the assignment, and then fails every RPC. The messages are those of grpc-go. m may be nil.

@@ -19,8 +19,9 @@ func SavedCSDS(root document.Node) (state *State, held []document.Node) {
 	userAgent := ""
 	for _, config := range append(envoyjson.Items(envoyjson.Child(root, "config")), root) {
 		entries := envoyjson.Items(envoyjson.Child(config, "generic_xds_configs"))
-		userAgent = cmp.Or(envoyjson.TextOf(envoyjson.Child(config, "node"), "user_agent_name"), userAgent)
-		if userAgent == "envoy" { // a control plane's report on a proxy
+		own := envoyjson.TextOf(envoyjson.Child(config, "node"), "user_agent_name")
+		userAgent = cmp.Or(userAgent, own)
+		if own == "envoy" { // a control plane's report on a proxy
 			return nil, nil
 		}
 		clients = append(clients, savedEntries(entries))

@@ -49,10 +49,7 @@ func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContex
 	}
 	c.FalseAssertions = assertionsOf(violations)
 
-	if violations = append(onRoute(c.route, violations...), p.checkLimits(r, c)...); len(violations) > 0 {
-		return violations, nil
-	}
-	return p.checkOtherLibraries(scope, r, *c)
+	return append(onRoute(c.route, violations...), p.checkLimits(r, c)...), nil
 }
 
 func assertionsOf(violations []Violation) []string {

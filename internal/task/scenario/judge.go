@@ -26,6 +26,12 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 			return err
 		}
 
+		if len(violations) == 0 {
+			if violations, err = o.plan.checkOtherLibraries(ctx, scope, subjects[i]); err != nil {
+				return recheckError{err}
+			}
+		}
+
 		disagreement, err := o.compareWeightings(ctx, scope, subjects[i], r, violations)
 		switch {
 		case err != nil:

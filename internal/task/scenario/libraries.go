@@ -1,21 +1,32 @@
 package scenario
 
 import (
+	"context"
+
 	"github.com/edsctl/edsctl/internal/engine/assertion"
-	"github.com/edsctl/edsctl/internal/engine/labelshare"
-	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// checkOtherLibraries applies the assertions and MaxFailed to the further libraries of gRPC whose shares differ from those of a
-// result. Capacity and failures are computed only for the first library, so they are taken from it.
-func (p *Plan) checkOtherLibraries(scope *assertion.Scope, r *simulate.Result, c ResultContext) (all []Violation, _ error) {
-	for _, other := range r.Others {
-		own := *other
-		own.Capacity, own.Failures, own.Labels = r.Capacity, r.Failures, labelshare.Of(other)
-		violations, err := p.check(scope, &own, &c)
+// checkOtherLibraries applies the assertions and limits to each selected library of gRPC but the first, which gives the result.
+func (p *Plan) checkOtherLibraries(ctx context.Context, scope *assertion.Scope, s Subject) (all []Violation, _ error) {
+	if s.Client != diag.GRPC || !p.hasLimits() {
+		return nil, nil
+	}
+
+	for _, library := range s.Options.Libraries.Selected()[1:] {
+		r, c, err := p.rerun(ctx, s, *s.Options.ForLibrary(library))
 		if err != nil {
 			return nil, err
 		}
+		if !hasShares(r) {
+			continue
+		}
+
+		violations, err := p.check(scope, r, c)
+		if err != nil {
+			return nil, err
+		}
+		r.Client = library.String() // only now, because an assertion may test the client
 		all = append(all, violations...)
 	}
 	return all, nil

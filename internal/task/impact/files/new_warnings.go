@@ -118,10 +118,11 @@ func (c *Comparer) formerRoots(p result.FilePair) []*workspace.File {
 	return slices.DeleteFunc(grouping.Distinct(roots), func(f *workspace.File) bool { return f == nil })
 }
 
-// harmsGRPC reports the errors for which no rejection stands: gRPC has no verdict on a text that cannot be parsed, and grpc-go
-// accepts a malformed address.
+// harmsGRPC reports the errors for which no rejection stands: gRPC has no verdict on a text that cannot be parsed, grpc-go
+// accepts a malformed address, and grpc-java accepts a retry policy with which it fails calls.
 func harmsGRPC(f *diag.Finding) bool {
-	return f.Severity == diag.Error && (decode.IsFatal(f.Rule) || coverage.IsMalformedForGRPC(f.Rule, f.Clients[diag.GRPC]))
+	failsRoute := f.FailsRequests && f.Rule == "grpc-routing-invalid"
+	return f.Severity == diag.Error && (failsRoute || decode.IsFatal(f.Rule) || coverage.IsMalformedForGRPC(f.Rule, f.Clients[diag.GRPC]))
 }
 
 // coversFewer reports whether an old finding about localities without a weight stands for fewer of them than there are now. The

@@ -129,7 +129,7 @@ func reasonsFor(r *result.Result, h trafficHarm, maxShift *float64) []result.Rea
 // clientClause says for which client, or from when on, a statement about some traffic holds.
 func clientClause(r *result.Result, t *diff.Traffic) string {
 	if t.Client != diag.Envoy.String() {
-		return " with gRPC"
+		return " with " + phrase.Client(t.Client)
 	}
 	return whenSettled(r)
 }

@@ -179,6 +179,9 @@ func (t ErrorTable) AgeOf(client diag.Client, f *diag.Finding) (worst Age) {
 // the field of the one that the old side's simulation met. The traffic is simulated without those, so that a team which approves
 // the error still learns what else its change does. A finding is nil if no rule explains the rejection.
 func (t ErrorTable) StopsTraffic(client diag.Client, f, old *diag.Finding) bool {
+	if client == diag.GRPC && obstacle.SameRuleAndField(old, f) && obstacle.StopsMoreLibraries(old, f) {
+		return true
+	}
 	return !obstacle.SameRuleAndField(old, f) && (f == nil || t.AgeOf(client, f) != AgeOld)
 }
 

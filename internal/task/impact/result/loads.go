@@ -1,6 +1,7 @@
 package result
 
 import (
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -37,7 +38,7 @@ func (l *HostLoad) sentenceAbout(cluster string, limit float64) string {
 	case l.IsEarly:
 		return where + l.Describe(limit) + IfHostsComeFirst
 	case l.Client != diag.Envoy.String():
-		return where + l.Describe(limit) + " with gRPC"
+		return where + l.Describe(limit) + " with " + phrase.Client(l.Client)
 	case !l.LocalityWeighted:
 		return where + l.Describe(limit)
 	case l.ByDefault.Exceeds(limit):

@@ -53,7 +53,7 @@ func (r *Result) RejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 		at = r.Changes[i]
 	}
 	version := TheNewVersion
-	if t.OldVerdict == t.NewVerdict {
+	if t.OldVerdict == t.NewVerdict && !IsNewlyRejected(*t) {
 		version = BothVersions
 	}
 	cause, place := causeOfRejection(t, at)

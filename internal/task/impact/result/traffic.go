@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -34,7 +35,8 @@ func EnvoyAcceptsBoth(t diff.Traffic) bool {
 
 // IsNewlyRejected reports whether it is certain that a client rejects the new version, in a way that it did not before.
 func IsNewlyRejected(t diff.Traffic) bool {
-	return !IsAccepted(&t) && t.NewVerdict != t.OldVerdict && t.NewVerdict != diag.Unknown
+	stopsMore := ClientOf(&t) == diag.GRPC && obstacle.StopsMoreLibraries(t.OldCause, t.NewCause)
+	return !IsAccepted(&t) && (t.NewVerdict != t.OldVerdict || stopsMore) && t.NewVerdict != diag.Unknown
 }
 
 // IsRejected reports whether any client does not accept the new version.
