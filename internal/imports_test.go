@@ -20,6 +20,12 @@ import (
 
 const module = "github.com/edsctl/edsctl/"
 
+// linker applies the links that planner has chosen.
+const (
+	linker  = "internal/model/deployment"
+	planner = "model/plan"
+)
+
 // commandLine has the layers that know of commands and flags.
 var commandLine = []string{"internal/cli", "internal/command/...", "internal/cmdutil/..."}
 
@@ -88,6 +94,9 @@ func TestImports(t *testing.T) {
 				}
 				continue
 			}
+			if pkg == linker && slices.Contains([]string{"os", "path", "path/filepath"}, imported) {
+				t.Errorf("%s imports %s: only package plan compares paths", pkg, imported)
+			}
 			for _, ban := range bans {
 				if matches(ban.imports, imported) && !matchesAny(ban.only, pkg) {
 					t.Errorf("%s imports %s: %s", pkg, imported, ban.why)
@@ -138,6 +147,9 @@ func TestSources(t *testing.T) {
 			case *ast.SelectorExpr:
 				if x, ok := n.X.(*ast.Ident); ok && calls[x.Name+"."+n.Sel.Name] != "" {
 					t.Errorf("%s: %s.%s: %s", fset.Position(n.Pos()), x.Name, n.Sel.Name, calls[x.Name+"."+n.Sel.Name])
+				}
+				if x, ok := n.X.(*ast.Ident); ok && x.Name+"."+n.Sel.Name == "deployment.Link" && filepath.ToSlash(filepath.Dir(path)) != planner {
+					t.Errorf("%s: every command gets its links from plan.Link", fset.Position(n.Pos()))
 				}
 			}
 			return true

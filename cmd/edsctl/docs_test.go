@@ -70,6 +70,9 @@ func runPage(t *testing.T, page, bin string) {
 			t.Fatal(err)
 		}
 	}
+	if err := os.WriteFile(filepath.Join(dir, ".edsctl.yaml"), []byte("exclude: [testdata]\n"), 0o600); err != nil { // as in a clone
+		t.Fatal(err)
+	}
 	shell := &exampleShell{t: t, dir: dir, bin: bin, servers: map[string]string{}}
 	got := rewritePage(string(data), func(name, text string) {
 		path := filepath.Join(dir, filepath.FromSlash(name))

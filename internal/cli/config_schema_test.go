@@ -49,10 +49,16 @@ func configSchema(root *cobra.Command) map[string]any {
 		"flags": describe("values of flags for these files", flags(fileflags.PathFlags())),
 	})
 	override["type"], override["required"] = "object", []string{"paths"}
+	environment := object(map[string]any{
+		"paths": describe("its files, directories and globs; a later one replaces the resources of an earlier one", ref("globs")),
+	})
+	environment["type"], environment["required"] = "object", []string{"paths"}
 	schema := object(map[string]any{
-		"rules":     ref("rules"),
-		"exclude":   describe("files and folders that a directory or a glob does not bring in", ref("globs")),
-		"flags":     describe("values of flags that neither the command line nor the environment sets", flags(flagset.ProjectFlags(root))),
+		"rules":   ref("rules"),
+		"exclude": describe("files and folders that a directory or a glob does not bring in", ref("globs")),
+		"flags":   describe("values of flags that neither the command line nor the environment sets", flags(flagset.ProjectFlags(root))),
+		"environments": describe("the files that are deployed together, by a name of your choice",
+			map[string]any{"type": []string{"object", "null"}, "additionalProperties": environment}),
 		"overrides": describe("what holds for some files only; the later one wins", map[string]any{"type": []string{"array", "null"}, "items": override}),
 	})
 	schema["$schema"] = "https://json-schema.org/draft/2020-12/schema"

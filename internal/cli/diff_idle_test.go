@@ -80,8 +80,7 @@ func TestSubsetsBesideUnknownRoutes(t *testing.T) {
 	}
 }
 
-// With --cluster, the example's cluster would replace the one whose subset is emptied, and the change would pass.
-func TestComparisonAdvisesExcludeForProxyInAnotherFolder(t *testing.T) {
+func TestProxyInAnotherFolderHidesNoOutage(t *testing.T) {
 	site := func(hosts string) repository {
 		return repository{
 			"deploy/envoy.yaml":   fmt.Sprintf(sharingBootstrap, "route: {cluster: cart, "+matchV1+"}", "NO_FALLBACK"),
@@ -90,6 +89,6 @@ func TestComparisonAdvisesExcludeForProxyInAnotherFolder(t *testing.T) {
 		}
 	}
 	enterSides(t, site(sharedCartHosts), site(strings.ReplaceAll(sharedCartHosts, "v1", "v3")))
-	expectRun(t, exit.Findings, "is left out; compare each proxy on its own, with --exclude", "diff", "old", "new", "--gate", "harm")
+	expectRun(t, exit.Findings, "0% -> 100%", "diff", "old", "new", "--gate", "harm")
 	expectRun(t, exit.Findings, "0% -> 100%", "diff", "old", "new", "--gate", "harm", "--exclude", "**/examples/**")
 }

@@ -38,24 +38,24 @@ func TestGateUsesTheRoutesOfANamedProxy(t *testing.T) {
 	dropping["eds.yaml"] += "\n  policy: {drop_overloads: [{category: shed, drop_percentage: {numerator: 10}}]}"
 
 	for name, tt := range map[string]struct {
-		before, after     repository
-		code              int
-		byAddress, byFlag string
+		before, after repository
+		code          int
+		want          string
 	}{
-		"no hosts":          {split.withHosts("v1 v2"), split.withHosts(""), exit.Findings, "^FAIL", "^FAIL"},
-		"emptied subset":    {split.withHosts("v1 v2"), split.withHosts("v1"), exit.Findings, "^FAIL.* 0% -> 25%, on route", "^FAIL.* 0% -> 25%, on route"},
-		"drops":             {split.withHosts("v1 v2"), dropping, exit.Findings, "^FAIL", "^FAIL"},
-		"added host":        {split.withHosts("v1 v2"), split.withHosts("v1 v2 v2"), exit.OK, "^REVIEW.* cannot judge", "^PASS"},
-		"idle":              {idle.withHosts("v1 v2"), idle.withHosts(""), exit.OK, "^REVIEW.* cannot judge", "^PASS"},
-		"TCP ignores drops": {overTCP(split.withHosts("v1 v2")), dropping, exit.OK, "^REVIEW.* cannot judge", "^REVIEW.* only drop_overloads"},
+		"no hosts":          {split.withHosts("v1 v2"), split.withHosts(""), exit.Findings, "^FAIL"},
+		"emptied subset":    {split.withHosts("v1 v2"), split.withHosts("v1"), exit.Findings, "^FAIL.* 0% -> 25%, on route"},
+		"drops":             {split.withHosts("v1 v2"), dropping, exit.Findings, "^FAIL"},
+		"added host":        {split.withHosts("v1 v2"), split.withHosts("v1 v2 v2"), exit.OK, "^PASS"},
+		"idle":              {idle.withHosts("v1 v2"), idle.withHosts(""), exit.OK, "^PASS"},
+		"TCP ignores drops": {overTCP(split.withHosts("v1 v2")), dropping, exit.OK, "^REVIEW.* only drop_overloads"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			proxy := "admin://" + serveSite(t, tt.before)
 			lone := saveIn(t, t.TempDir(), "eds.yaml", tt.after["eds.yaml"])
 
-			expectRun(t, tt.code, tt.byAddress, "diff", proxy+"/web", lone, "--gate=harm")
-			expectRun(t, tt.code, tt.byFlag, "diff", proxy, lone, "--name=web", "--gate=harm")
+			expectRun(t, tt.code, tt.want, "diff", proxy+"/web", lone, "--gate=harm")
+			expectRun(t, tt.code, tt.want, "diff", proxy, lone, "--name=web", "--gate=harm")
 		})
 	}
 }

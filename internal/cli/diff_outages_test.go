@@ -119,8 +119,7 @@ func enterSides(t *testing.T, before, after repository) {
 }
 
 func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
-	const singleFiles = "old/eds.yaml new/eds.yaml"
-	forms := []string{"old new", "old/envoy.yaml new/envoy.yaml", singleFiles, "old lone/eds.yaml"}
+	forms := []string{"old new", "old/envoy.yaml new/envoy.yaml", "old/eds.yaml new/eds.yaml", "old lone/eds.yaml"}
 	gitForms := []string{"--base HEAD", "--base HEAD eds.yaml"}
 	lacksSpare := []string{"old lone/eds.yaml", "old lone/eds.yaml --scope assignments"} // that cluster looks removed
 
@@ -130,13 +129,13 @@ func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
 		reviewed []string // the arguments with which a new host gets a review
 	}{
 		"plain":          {subsetSite{route: toWeb}, "", nil},
-		"no fallback":    {subsetSite{route: toBoth, cluster: noFallback}, "", []string{singleFiles}},
-		"any endpoint":   {subsetSite{route: toBoth, cluster: anyEndpoint}, "", []string{singleFiles}},
-		"default subset": {subsetSite{route: toV2, cluster: defaultV1}, "", []string{singleFiles}},
+		"no fallback":    {subsetSite{route: toBoth, cluster: noFallback}, "", nil},
+		"any endpoint":   {subsetSite{route: toBoth, cluster: anyEndpoint}, "", nil},
+		"default subset": {subsetSite{route: toV2, cluster: defaultV1}, "", nil},
 		"mirror":         {subsetSite{route: mirrorsV2, cluster: noFallback}, "", lacksSpare},
 		"filter":         {subsetSite{route: toWeb, cluster: noFallback, filter: luaFilter}, "", nil},
-		"twin first":     {subsetSite{route: toBoth, cluster: noFallback, twin: "api"}, "v1", []string{singleFiles}},
-		"twin last":      {subsetSite{route: toBoth, cluster: noFallback, twin: "www"}, "v1", []string{singleFiles}},
+		"twin first":     {subsetSite{route: toBoth, cluster: noFallback, twin: "api"}, "v1", nil},
+		"twin last":      {subsetSite{route: toBoth, cluster: noFallback, twin: "www"}, "v1", nil},
 	} {
 		for change, hosts := range map[string]string{"outage": site.outage, "added host": "v1 v2 v2"} {
 			t.Run(name+"/"+change, func(t *testing.T) {

@@ -138,7 +138,7 @@ func TestCopyHasTheRoutesOfItsEnvironment(t *testing.T) {
 	staging.withHosts("v1 v2").write(t, "envs/staging")
 	repository{"v1.yaml": prod.withHosts("v1")["eds.yaml"], "v2.yaml": prod.withHosts("v2")["eds.yaml"]}.write(t, "next")
 
-	const removed = "^REVIEW: 1 edit that edsctl cannot judge .* 192.0.2.2:80 removed"
+	const removed = "^PASS.* 192.0.2.2:80 removed"
 	expectRun(t, exit.Findings, "^FAIL", "diff", "envs/staging/eds.yaml", "next/v2.yaml", "--cluster=envs", "--gate=harm")
 	expectRun(t, exit.OK, removed, "diff", "envs/staging/eds.yaml", "next/v1.yaml", "--cluster=envs", "--gate=harm")
 }
@@ -271,7 +271,7 @@ func TestBareAssignmentBesideAClusterThatReadsAFile(t *testing.T) {
 
 	expectRun(t, exit.OK, "accepts it over xDS", "validate", "next.yaml")
 	expectRun(t, exit.OK, "which loads ./eds.yaml.* needs a discovery response", "validate", "next.yaml")
-	expectRun(t, exit.OK, "^PASS.* needs a discovery response", "diff", "eds.yaml", "next.yaml", "--gate", "strict")
+	expectRun(t, exit.Findings, "file-eds-wrong-shape", "diff", "eds.yaml", "next.yaml", "--gate", "strict")
 
 	saveIn(t, ".", "next.yaml", expectRun(t, exit.OK, "web", "convert", "next.yaml", "--to-shape", "response"))
 	expectRun(t, exit.OK, `Envoy accepts it\.`, "validate", "next.yaml")

@@ -11,7 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/served"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -31,7 +31,7 @@ func ValidateSnapshot(s Snapshot, o Options) *Report {
 		return &Report{err: err}
 	}
 	f, options := o.load(s), o.validation()
-	options.Deployments = deployment.Link(f)
+	options.Deployments = plan.Alone(f)
 	report := validate.RunFile(f, options)
 	for _, finding := range validate.Run(unusedAssignments(s), o.validation()).Findings {
 		finding.ResourceIndex = slices.IndexFunc(report.Resources, func(r validate.Resource) bool {

@@ -165,7 +165,6 @@ func checkConfig(c *lint.Context, config *eds.Config, clusters map[string]bool, 
 		if losesValue(p.Rule) || build.lacks(p) {
 			lost = append(lost, p.Path)
 		}
-		p.FailsRequests = p.FailsRequests && !c.Deployment.IsStub(r.File) // such as an RDS file without routes
 		if p.Rule == admindump.ClusterNotHeld && needsMissingCluster(c, config.Fact) {
 			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -17,7 +17,7 @@ func expectRule(t *testing.T, rule string, want bool, bootstrap, lds string) {
 	t.Helper()
 	read := func(_, path string) (string, []byte, error) { return path, []byte(lds), nil }
 	file := eds.NewLoader(eds.Options{ReadFile: read}).Load("envoy.yaml", []byte(bootstrap), true)
-	findings := validate.RunFile(file, validate.Options{Deployments: deployment.Link(file)}).Findings
+	findings := validate.RunFile(file, validate.Options{Deployments: plan.Alone(file)}).Findings
 
 	for _, f := range findings {
 		if f.IsInvalid() && f.Rule != rule {

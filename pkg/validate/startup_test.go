@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/dev/startupcases"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -16,7 +16,7 @@ import (
 // seriousFindings returns the warnings and errors about a file.
 func seriousFindings(text string, client diag.Client) []diag.Finding {
 	file := eds.NewLoader(eds.Options{}).Load("envoy.yaml", []byte(text), true)
-	report := validate.RunFile(file, validate.Options{Deployments: deployment.Link(file), Clients: []diag.Client{client}})
+	report := validate.RunFile(file, validate.Options{Deployments: plan.Alone(file), Clients: []diag.Client{client}})
 	return slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity < diag.Warning })
 }
 

@@ -47,11 +47,7 @@ type surroundings struct {
 
 func (r *Request) surroundingsOf(ctx context.Context, chosen []*input.File) surroundings {
 	nearby := r.Scope.Neighbours(ctx, chosen)
-
-	// A file that is a key of a kustomization has only the partners that its builds give it.
-	deployed, isKey := r.Scope.Workspace.Deployed(ctx, r.Scope.Paths, chosen)
-	others := slices.DeleteFunc(slices.Concat(r.Scope.Loaded, nearby.Files), func(f *workspace.File) bool { return isKey(f.Name) })
-	return surroundings{nearby, workspace.UsesIn(slices.Concat(others, deployed))}
+	return surroundings{nearby, workspace.UsesIn(r.Scope.Linked(nearby))}
 }
 
 // open reads the chosen files of an edit. If linked is set, their assignments are validated with the clusters that use
@@ -125,7 +121,7 @@ func (r *Request) openOne(ctx context.Context, in *input.File, nearby surroundin
 
 	ws := s.Workspace.WithClustersFor(in.Name, nearby.uses)
 	if s.IsSingle && in.Named { // one of them may have the cluster
-		others := slices.DeleteFunc(slices.Clone(nearby.Files), func(f *workspace.File) bool { return f.Name == in.Name })
+		others := slices.DeleteFunc(slices.Concat(nearby.Files, nearby.Unusable), func(f *workspace.File) bool { return f.Name == in.Name })
 		warnOfUnparsed(r.Env, others)
 	}
 
@@ -139,6 +135,7 @@ func (r *Request) openOne(ctx context.Context, in *input.File, nearby surroundin
 	}
 
 	t.IsImplied = !s.IsSingle || !in.Named
+	t.Uses = nearby.uses
 	t.FillPlaceholders()
 	if linked {
 		t.HasNeighbours = ws != s.Workspace

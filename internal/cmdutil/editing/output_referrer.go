@@ -13,12 +13,12 @@ func FindReferrer(ctx context.Context, env *console.Process, file string, conten
 	if file == "" {
 		return nil, nil
 	}
-	pathMap, err := fileflags.ConfiguredPathMap(ctx, env)
+	c, err := fileflags.Configured(ctx, env)
 	if err != nil {
 		return nil, err
 	}
 
-	referrer, notes, err := loadedby.Find(ctx, file, pathMap, content)
+	referrer, notes, err := loadedby.Find(ctx, file, c, content)
 	for _, note := range notes {
 		console.PrintLine(env.Stderr, "note: %s", note.Text)
 	}

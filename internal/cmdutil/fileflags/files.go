@@ -78,14 +78,18 @@ func (o *Files) bindPathMap(cmd *cobra.Command) {
 	flagset.ListVar(cmd.Flags(), &o.PathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
 }
 
-// ConfiguredPathMap returns the path-map of the environment or the configuration files, for a command without that flag.
-func ConfiguredPathMap(ctx context.Context, env *console.Process) ([]workspace.PathMapping, error) {
+// Configured returns what the environment and the configuration files say about the project, for a command without those flags.
+func Configured(ctx context.Context, env *console.Process) (workspace.Config, error) {
 	var o Files
 	holder := &cobra.Command{}
 	holder.SetContext(ctx)
 	o.bindPathMap(holder)
-	err := flagset.FillFlags(holder, env)
-	return o.PathMap, err
+	if err := flagset.FillFlags(holder, env); err != nil {
+		return workspace.Config{}, err
+	}
+
+	settings, err := env.ProjectConfig()
+	return workspace.Config{Input: input.Options{Exclude: settings.Excluded}, PathMap: o.PathMap, Settings: settings, ExcludedByFlag: o.Excluded()}, err
 }
 
 func parseGlob(s string) (string, error) {

@@ -123,6 +123,7 @@ func (set *Set) ProjectConfig() (workspace.Config, error) {
 	}
 
 	excludedByFlag := c.Input.Exclude
+	c.Settings, c.ExcludedByFlag = project, excludedByFlag
 	c.Input.Exclude = func(name string) bool { return excludedByFlag(name) || project.Excluded(name) }
 	c.Profile = base.Resolve(getenv)
 	c.ProfileFor = func(name string) workspace.Profile {

@@ -219,11 +219,16 @@ func (o *createOptions) validation(cmd *cobra.Command, env *console.Process) (va
 		return profileFor(o.File).Validation, nil
 	}
 
-	ws, err := workspace.Open(cmd.Context(), workspace.Config{ProfileFor: profileFor})
+	c, err := fileflags.Configured(cmd.Context(), env)
 	if err != nil {
 		return validate.Options{}, err
 	}
-	file := ws.Unwritten(o.File)
+	c.ProfileFor = profileFor
+	ws, err := workspace.Open(cmd.Context(), c)
+	if err != nil {
+		return validate.Options{}, err
+	}
+	file := ws.Unwritten(cmd.Context(), o.File)
 	for _, note := range workspace.ClientNotes(file) {
 		console.PrintLine(env.Stderr, "note: %s", note.Text)
 	}

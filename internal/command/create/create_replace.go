@@ -115,13 +115,13 @@ func (o *createOptions) write(ctx context.Context, env *console.Process, c *crea
 	if err := o.spare(env, c); err != nil {
 		return err
 	}
-	pathMap, err := fileflags.ConfiguredPathMap(ctx, env)
+	config, err := fileflags.Configured(ctx, env)
 	if err != nil {
 		return err
 	}
 
 	name := cmp.Or(o.Path(), input.Stdin)
-	config := workspace.Config{PathMap: pathMap, ProfileFor: func(string) workspace.Profile { return workspace.Profile{Validation: validation} }}
+	config.ProfileFor = func(string) workspace.Profile { return workspace.Profile{Validation: validation} }
 	files, err := openOutputs(ctx, config, readingOptions(c.target), map[string][]byte{name: c.data})
 	if err != nil {
 		return err

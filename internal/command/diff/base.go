@@ -12,8 +12,6 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
-	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/load/revision"
 	"github.com/edsctl/edsctl/internal/read/config"
@@ -30,7 +28,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 	}
 
 	sides, err := revision.Resolve(ctx, revision.Options{
-		Base: base, BaseName: o.base, Paths: paths, IsNarrowed: o.isNarrowed(),
+		Base: base, BaseName: o.base, Paths: paths, IsNarrowed: o.isNarrowed(), Known: o.known,
 		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
 		Commands: slices.Clone(o.Commands), DelayExit: console.DelayExit,
 	})
@@ -49,6 +47,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		},
 		revision:   base,
 		submodules: sides.Submodules,
+		stalePaths: sides.StalePaths,
 		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), LentClusters: lentClusters(sides)},
 	}, nil
 }
@@ -71,8 +70,7 @@ func (o *diffOptions) openRevision(cmd *cobra.Command, env *console.Process) (*g
 	}
 
 	env.ProjectConfig = sync.OnceValues(func() (*config.File, error) {
-		known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(cmd.Root()), PathFlags: fileflags.PathFlags()}
-		return revision.Project(cmd.Context(), base, o.base, known)
+		return revision.Project(cmd.Context(), base, o.base, o.known)
 	})
 	return base, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
@@ -19,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/internal/task/impact"
@@ -46,6 +48,7 @@ type diffOptions struct {
 	outputs             []output.Target
 	localityWeighted    bool
 	base                string
+	known               func() config.Known // what settings may have
 }
 
 func NewCommand(env *console.Process) *cobra.Command {
@@ -105,6 +108,9 @@ to another cluster or subset needs review, unless --max-shift allows it.`,
 			}
 			return run.outcome.Exit(runDiff(cmd.Context(), env, run))
 		},
+	}
+	o.known = func() config.Known {
+		return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(cmd.Root()), PathFlags: fileflags.PathFlags()}
 	}
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the git revision `REV` with the result of merging the working tree into it")
 	flagset.NoEnv(cmd.Flags(), "base")
@@ -236,6 +242,9 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	out.Gate, out.RepositoryPath = r.judge(env, report, policy), env.Scope.Relative
 	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
+	if passes && r.stalePaths != nil {
+		return exit.UsageError(r.stalePaths)
+	}
 	if passes {
 		out.AddInputNotes(impact.UncheckedNotes(report).WithAdvice(r.shared.Advice)...)
 	}

@@ -19,6 +19,8 @@ import (
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/revision"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/checkout"
+	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/task/impact"
 	"github.com/edsctl/edsctl/internal/task/impact/files"
@@ -42,6 +44,7 @@ type comparison struct {
 	revision   *gittree.Tree
 	submodules []string
 	checkout   *match.Checkout
+	stalePaths error
 }
 
 // checkSides checks the number of sides of a diff without --base. Renderings stand for those that no argument names.
@@ -71,6 +74,9 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputs.Set, args [
 	}
 
 	sides := pathSides(c, args)
+	if err := o.placeSides(ctx, &sides); err != nil {
+		return nil, err
+	}
 	if len(o.Commands) == 0 {
 		return &comparison{inputs: set, sides: sides}, nil
 	}
@@ -127,17 +133,48 @@ func pathSides(c workspace.Config, args []string) (sides [2]diffSide) {
 	return sides
 }
 
+// placeSides makes each directory a project, with the settings that lie in it, and gives two files the same place.
+func (o *diffOptions) placeSides(ctx context.Context, sides *[2]diffSide) error {
+	for i, s := range sides {
+		if !sides[0].whole || !sides[1].whole {
+			break
+		}
+		own, err := config.Load(filepath.Join(s.name, config.ProjectFile), o.known)
+		if err != nil {
+			return exit.UsageError(err)
+		}
+		sides[i].Config.Directory, sides[i].Config.Settings = s.name, cmp.Or(own, s.Config.Settings)
+	}
+
+	isFile := func(s diffSide) bool {
+		info, err := os.Stat(s.name)
+		return err == nil && info.Mode().IsRegular() && s.Config.External[s.name] == nil
+	}
+	if !isFile(sides[0]) || !isFile(sides[1]) {
+		return nil
+	}
+	ws, err := workspace.Open(ctx, sides[0].Config)
+	if err != nil {
+		return err
+	}
+
+	place := ws.ChoosePlace(ctx, filepath.ToSlash(filepath.Clean(sides[0].name)), filepath.ToSlash(filepath.Clean(sides[1].name)))
+	for _, s := range sides {
+		if root := s.Config.Root; root != "" && !checkout.Contains(workspace.AbsPath(root), workspace.AbsPath(place.Of)) {
+			place.Without = append(place.Without, root)
+		}
+	}
+	sides[0].Config.Place, sides[1].Config.Place = place, place
+	return nil
+}
+
 // loadSides loads both sides in parallel. It reads unchanged files too, because the gate checks whether a new host belonged to
 // another cluster.
 func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, after side.Side, err error) {
-	var sides [2]side.Side
-	var errs [2]error
-	parallel.For(len(sides), len(sides), func(i int) { sides[i], errs[i] = r.loadSide(ctx, r.sides[i]) })
+	sides, errs := r.readSides(ctx, [2][]string{})
 	if errs[0] == nil && errs[1] == nil {
-		for i, unfit := range impact.UnfitSamples(sides[0], sides[1]) {
-			if len(unfit) > 0 {
-				sides[i], errs[i] = r.loadSide(ctx, r.sides[i], unfit...)
-			}
+		if unfit := impact.UnfitSamples(sides[0], sides[1]); len(unfit[0])+len(unfit[1]) > 0 {
+			sides, errs = r.readSides(ctx, unfit)
 		}
 	}
 	for _, side := range sides {
@@ -192,33 +229,48 @@ func checkReceived(s side.Side, isBaseline bool) error {
 	return nil
 }
 
-// loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison
-// of less than everything could not say that it rests on a sample.
-func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (loaded side.Side, err error) {
+// readSides gives templates sample values, except for those of each side that are named.
+func (r *diffRun) readSides(ctx context.Context, unsampled [2][]string) (sides [2]side.Side, errs [2]error) {
+	parallel.For(len(sides), len(sides), func(i int) { sides[i], errs[i] = r.openSide(ctx, r.sides[i], unsampled[i]) })
+	if errs[0] != nil || errs[1] != nil {
+		return sides, errs
+	}
+
+	workspaces := [2]*workspace.Workspace{sides[0].Workspace, sides[1].Workspace}
+	inventories, errs := workspace.Inventories(ctx, workspaces, [2][]string{r.sides[0].Paths, r.sides[1].Paths})
+	for i, inv := range inventories {
+		sides[i].Inventory = inv
+		hasOnlyTemplates := !slices.ContainsFunc(inv.Files, func(f *workspace.File) bool { return !f.Unevaluated() })
+		if errs[i] == nil || !r.reviews() && (r.scope != scopeAll || !hasOnlyTemplates) {
+			continue
+		}
+
+		// Text that Envoy would reject is a finding of the comparison. Only what could not be read is an error.
+		_, errs[i] = workspaces[i].Find(ctx, r.sides[i].Paths)
+		for _, f := range inv.Files {
+			errs[i] = errors.Join(errs[i], f.Err)
+		}
+	}
+	return sides, errs
+}
+
+// openSide returns a side without its inventory. Templates get no samples beside a live source, which has the real values, and in a
+// comparison of less than everything, which could not say that it rests on one.
+func (r *diffRun) openSide(ctx context.Context, s diffSide, unsampled []string) (opened side.Side, err error) {
 	if len(r.inputs.Live) == 0 && !r.isNarrowed() {
 		s.Config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
-	loaded.Path = s.name
-	loaded.Whole, loaded.Tree, s.Config.Compared = s.whole, s.Config.Input.Tree, true
-	s.Config.Subject = r.name
+	s.Config.Compared, s.Config.Subject = true, r.name
 	s.Config.OmitConfigNotes = r.revision != nil && !r.isNarrowed() // the comparison adds those of changed files
-	if loaded.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
-		return loaded, err
-	}
+
+	opened = side.Side{Path: s.name, Whole: s.whole, Tree: s.Config.Input.Tree}
 	if in := r.inputs.Live[s.name]; in != nil {
-		loaded.Live = in.Ref
-		loaded.HasLateClusters = in.HasLateClusters()
-		loaded.HasNoListeners = in.Fetched != nil && !in.GRPC && in.Fetched.HasNoListeners()
+		opened.Live = in.Ref
+		opened.HasLateClusters = in.HasLateClusters()
+		opened.HasNoListeners = in.Fetched != nil && !in.GRPC && in.Fetched.HasNoListeners()
 	}
-	loaded.Inventory, err = loaded.Workspace.Inventory(ctx, s.Paths)
-	if err != nil && (r.reviews() || r.scope == scopeAll && !slices.ContainsFunc(loaded.Files, func(f *workspace.File) bool { return !f.Unevaluated() })) {
-		// Text that Envoy would reject is a finding of the comparison. Only what could not be read is an error.
-		_, err = loaded.Workspace.Find(ctx, s.Paths)
-		for _, f := range loaded.Files {
-			err = errors.Join(err, f.Err)
-		}
-	}
-	return loaded, err
+	opened.Workspace, err = workspace.Open(ctx, s.Config)
+	return opened, err
 }
 
 // reviews reports whether the run judges a proposed change, and so has to give an answer for broken or deleted files too.

@@ -184,6 +184,9 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 	if err != nil {
 		return nil, err
 	}
+	if err := ws.CheckEnvironments(cmd.Context()); err != nil {
+		return nil, exit.UsageError(err)
+	}
 	return &validateRun{
 		validateOptions: o, inputs: set, workspace: ws, outcome: set.NewOutcome(),
 		color: console.UseColor(cmd, env, env.Stdout), advice: flagset.AdviceFor(cmd), canFix: flagset.CanAdd(cmd, "fix"),
@@ -234,6 +237,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	}
 	noteUnmatched(env, r.ClusterFile, result.Resources)
 	r.ListSkipped(env, checked.Skipped)
+	r.listPairs(env, checked)
 	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(r.WorkloadCommand("validate", paths)))
 	for _, note := range r.ShownNotes(notes).Format(r.advice) {
 		console.PrintLine(env.Stderr, "note: %s", note)
@@ -252,6 +256,15 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	}
 
 	return r.report(ctx, env, r.outputs, result, checked)
+}
+
+func (r *validateRun) listPairs(env *console.Process, checked *workspace.Validation) {
+	if r.Verbose == 0 {
+		return
+	}
+	for _, p := range checked.Pairs() {
+		console.PrintLine(env.Stderr, "linked: %s", validateview.DescribePair(p))
+	}
 }
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON

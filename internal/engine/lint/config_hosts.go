@@ -12,12 +12,12 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/coverage"
-	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/decode"
@@ -121,40 +121,30 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	if _, known := r.emptySubsets[key]; !known {
 		r.emptySubsets[key] = r.c.subsetIsEmpty(target, criteria, r.isTCP)
 	}
-	if !r.emptySubsets[key] {
+	if !r.emptySubsets[key] || !r.c.Deployment.Meets(r.routes(), target) {
 		return
 	}
-	if fit := r.fitWith(target); fit > deployment.Never {
-		p := problemf(ruleNoHosts, at, "the route selects no subset of cluster %q that has a usable host, so its requests fail", name)
-		if r.isTCP { // with the labels in the message, a template's samples cause no finding
-			p.Message = fmt.Sprintf("cluster %q has no usable host for connections with %s, so the TCP proxy closes them", name, cmp.Or(route.SubsetName(criteria), "no metadata_match"))
-			if names := subsetNames(target, r.c.EnvoyVersion); len(criteria) > 0 && len(names) > 0 {
-				p.Message += "; its hosts have " + phrase.List(names, phrase.Many)
-			}
+	p := problemf(ruleNoHosts, at, "the route selects no subset of cluster %q that has a usable host, so its requests fail", name)
+	if r.isTCP { // with the labels in the message, a template's samples cause no finding
+		p.Message = fmt.Sprintf("cluster %q has no usable host for connections with %s, so the TCP proxy closes them", name, cmp.Or(route.SubsetName(criteria), "no metadata_match"))
+		if names := subsetNames(target, r.c.EnvoyVersion); len(criteria) > 0 && len(names) > 0 {
+			p.Message += "; its hosts have " + phrase.List(names, phrase.Many)
 		}
-		p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
-			"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
-		p.Hint += r.c.overlayHint(target, r.c.Resource.File)
-		mayBeMeant := hostload.IsEmptyOrDrained(target) && !target.Followed || r.c.Deployment.IsSecondaryTestProxy(target)
-		hasStub := r.c.Deployment.StubAmong(target, r.c.Resource.File) != ""
-		if mayBeMeant || hasStub || fit < deployment.Certainly || !r.c.showsHosts(target) {
-			r.isNeeded = nil
-		}
-		r.reportFailures(p)
 	}
+	p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
+		"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
+	if hostload.IsEmptyOrDrained(target) && !target.Followed || !r.c.showsHosts(target) {
+		r.isNeeded = nil
+	}
+	r.reportFailures(r.c.withPairing(p, target, r.routes()))
 }
 
-// fitWith returns whether the routes that are being checked are deployed together with an assignment.
-func (r routeCheck) fitWith(target *eds.Resource) deployment.Fit {
+// routes returns the listener or route configuration that is being checked.
+func (r routeCheck) routes() proto.Message {
 	if r.inListener != nil {
-		return r.c.Deployment.FitOf([]deployment.Part{{File: r.c.Resource.File, Message: r.inListener}}, target)
+		return r.inListener
 	}
-
-	fit := deployment.Never
-	for _, chain := range r.c.Deployment.ChainsOf(r.config) {
-		fit = max(fit, r.c.Deployment.FitOf(chain.Parts, target))
-	}
-	return fit
+	return r.config
 }
 
 func subsetNames(r *eds.Resource, envoyVersion int) []string {

@@ -99,10 +99,6 @@ func (k configCheck) managersOf(rc *routev3.RouteConfiguration) []*hcmv3.HttpCon
 	managers := k.c.Deployment.ManagersOf(rc)
 	if inline, ok := k.enclosing.(*hcmv3.HttpConnectionManager); ok {
 		managers = append(managers, inline)
-	} else if base := k.c.Deployment.BaseOf(k.c.Resource.File); base != nil {
-		if replaced := base.RouteConfig(rc.GetName()); replaced != nil {
-			managers = append(managers, base.ManagersOf(replaced.Message)...)
-		}
 	}
 	return managers
 }
@@ -255,7 +251,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	loadsBeforeCDS := r.static && boot != nil && boot.HasCDS
 	var p diag.Problem
 	switch missing := r.lacksCluster(name); {
-	case missing && r.clusters != nil, r.c.Deployment.BaseLacks(r.c.Resource.File, name):
+	case missing && r.clusters != nil:
 		p = r.undefinedCluster(rule, name, at)
 	case r.validated && loadsBeforeCDS:
 		p = problemf(rule, at, "cluster %q is not static, and Envoy loads static listeners before CDS", name)
@@ -291,9 +287,9 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	r.reject(p, fmt.Sprintf("route: unknown %s '%s'", role, name))
 }
 
-// reportUndefined reports a missing cluster that Envoy accepts. It is no outage if an overlay or a placeholder may put it right.
+// reportUndefined reports a missing cluster that Envoy accepts. It is no outage if a replacement or a placeholder may put it right.
 func (r routeCheck) reportUndefined(p diag.Problem, name string) {
-	if d := r.c.Deployment; d.LacksOnlyInBase(r.c.Resource.File, name) || d.HasTemplatedCluster() {
+	if d := r.c.Deployment; d.IsReplaced(r.routes()) || d.HasTemplatedCluster() {
 		r.isNeeded = nil
 	}
 	r.explainPlaceholderCluster(&p)

@@ -228,11 +228,10 @@ func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
 	w.report(p)
 }
 
-// showsHosts reports whether an assignment has the hosts of its cluster. It is false for a fixture, an old copy or a stub, and if a
+// showsHosts reports whether an assignment has the hosts of its cluster. It is false if every environment replaces it, and if a
 // locality gets its hosts from LEDS.
 func (c *Context) showsHosts(r *eds.Resource) bool {
-	isUndeployed := c.Deployment.IsCopy(r) || c.Deployment.StubAmong(r) != ""
-	return !isUndeployed && !slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
+	return !c.Deployment.IsReplaced(r.Assignment) && !slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
 		return g.GetLedsClusterLocalityConfig() != nil
 	})
 }

@@ -48,22 +48,21 @@ func (w *walk) hasDownHost() bool {
 func (w *walk) mayHaveUncheckedRoutes() bool {
 	d, r := w.c.Deployment, w.c.Resource
 	hasBorrowedCluster := w.c.Cluster != nil && w.c.Cluster.FromFlag
-	mayLackListener := w.c.InLoadAssignment() || d.IsPairedByName(r)
-	return hasBorrowedCluster || mayLackListener && !r.Reported() || d.HasLaterRoutes(r)
+	mayLackListener := w.c.InLoadAssignment() || d.HasRoutesElsewhere(r)
+	return hasBorrowedCluster || mayLackListener && !r.Reported()
 }
 
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
 func (w *walk) subsetHealth(selections route.Selections) {
-	meeting := selections.Meet(w.c.Resource)
+	used, spare := selections.Served()
 	senders := map[string][]route.Selection{} // by subset
-	for _, selection := range meeting.Used {
+	for _, selection := range used {
 		for _, subset := range selection.Subsets {
-			if name := route.SubsetName(subset.Match); !selection.FilterMayChooseSubset() && !meeting.Disputed[name] {
+			if name := route.SubsetName(subset.Match); !selection.FilterMayChooseSubset() {
 				senders[name] = append(senders[name], selection)
 			}
 		}
 	}
-	sendsRequests := func(s route.Selection) bool { return selections.SendsRequests(s, w.c.Resource) }
 
 	// An empty subset is reported at the assignment if its route will not have the finding.
 	mayBeUnchecked := w.mayHaveUncheckedRoutes()
@@ -73,7 +72,7 @@ func (w *walk) subsetHealth(selections route.Selections) {
 
 	isDone := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
 	hasDownHost := w.hasDownHost()
-	for _, selection := range slices.DeleteFunc(slices.Concat(meeting.Used, meeting.Spare), route.Selection.FilterMayChooseSubset) {
+	for _, selection := range slices.DeleteFunc(slices.Concat(used, spare), route.Selection.FilterMayChooseSubset) {
 		for _, subset := range selection.Subsets {
 			name := route.SubsetName(subset.Match)
 			if isDone[name] {
@@ -82,14 +81,16 @@ func (w *walk) subsetHealth(selections route.Selections) {
 			isDone[name] = true
 
 			var problems []diag.Problem
+			cause := selection
 			if i := slices.IndexFunc(senders[name], isUnchecked); i >= 0 {
-				problems = w.checkSubset(subset.Match, senders[name][i], true)
+				cause = senders[name][i]
+				problems = w.checkSubset(subset.Match, cause, true)
 			} else if hasDownHost {
-				problems = w.checkSubset(subset.Match, selection, false)
+				problems = w.checkSubset(subset.Match, cause, false)
 			}
 			for _, problem := range problems {
-				problem.FailsRequests = w.c.showsHosts(w.c.Resource) && slices.ContainsFunc(senders[name], sendsRequests)
-				w.report(problem)
+				problem.FailsRequests = w.c.showsHosts(w.c.Resource) && slices.ContainsFunc(senders[name], selections.SendsRequests)
+				w.report(w.c.withPairing(problem, w.c.Resource, cause.Chain().Routes()))
 			}
 		}
 	}
@@ -109,10 +110,10 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 		return nil
 	}
 
-	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), w.nameOfRoute(selection))
+	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
 		if reportsEmpty && needsSubset(r, selection, match) && result.Unavailable > 0 {
-			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(r, match), selection.File())}
+			return []diag.Problem{emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(r, match))}
 		}
 		return nil
 	}
@@ -128,40 +129,17 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 	return panics
 }
 
-// nameOfRoute adds the file of an overlay's route, because the base has routes of the same name.
-func (w *walk) nameOfRoute(s route.Selection) string {
-	if w.c.Deployment.IsAddedByOverlay(s.File(), w.c.Resource) {
-		return s.Name + " in " + s.File()
-	}
-	return s.Name
-}
-
 // needsSubset reports whether a route depends on the hosts with some labels. An aggregate cluster has other members, and a
 // placeholder may become any label.
 func needsSubset(r *eds.Resource, selection route.Selection, match map[string]any) bool {
 	return len(match) > 0 && selection.Entries == nil && len(hostload.OpenLabels(r, match)) == 0
 }
 
-func (w *walk) emptySubsetProblem(subject, nearMiss, routes string) diag.Problem {
+func emptySubsetProblem(subject, nearMiss string) diag.Problem {
 	problem := problemf(ruleNoHosts, diag.Path{}.Field("endpoints"), "no endpoint is in %s, so its requests fail", subject)
 	problem.Hint = cmp.Or(nearMiss, "give a host that envoy.lb metadata, or correct the route's metadata_match")
-	problem.Hint += w.c.overlayHint(w.c.Resource, routes)
 	problem.Envoy = stage.Never.With(diag.Drop)
 	return problem
-}
-
-// overlayHint continues the hint for an empty subset, if its hosts or the file of its route may not be deployed as they are written.
-func (c *Context) overlayHint(r *eds.Resource, routes string) string {
-	const advice = ", check the result with --render 'kustomize build DIR'"
-	switch stub := c.Deployment.StubAmong(r, routes); {
-	case stub != "":
-		return "; every overlay replaces " + stub + ", so this matters only if you deploy the base itself"
-	case c.Deployment.IsAddedByOverlay(routes, r):
-		return "; if a patch replaces the hosts" + advice
-	case c.Deployment.MayBePatched(r):
-		return "; if a patch removes the route" + advice
-	}
-	return ""
 }
 
 // subsetPanics is panics for the result of a subset.

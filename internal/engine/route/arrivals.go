@@ -140,7 +140,7 @@ func selectionsFor(r *eds.Resource, client diag.Client, o *simulate.Options) Sel
 	}
 
 	d, _ := o.Clusters.(*deployment.Deployment)
-	return SelectedIn(d, r, o).withoutOthers(r)
+	return SelectedIn(d, r, o)
 }
 
 // defaultRoute returns the route that matches every request of the first virtual host, or else the first route if all are alike.

@@ -33,7 +33,8 @@ func DemandFor(d *deployment.Deployment, r *eds.Resource, hasStandIn StandIn) De
 
 	cluster := r.ClusterName()
 	demand, showsRoutes := NoDemand, false
-	for _, user := range d.UsersOfHosts(r) {
+	routing := d.RoutingOf(r)
+	for _, user := range routing.Users {
 		if user.FilterNeeds(cluster) {
 			return CertainDemand
 		}
@@ -45,7 +46,7 @@ func DemandFor(d *deployment.Deployment, r *eds.Resource, hasStandIn StandIn) De
 			}
 		}
 
-		senders := user.Senders(cluster)
+		senders := routing.SendersIn(user, cluster)
 		for _, s := range senders {
 			if !isCovered[s.Cluster] && demand < CertainDemand {
 				demand = max(demand, demandOf(user, s))

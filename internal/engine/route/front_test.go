@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -15,7 +16,7 @@ import (
 func deploy(chains ...string) *deployment.Deployment {
 	text := "static_resources: {clusters: [{name: a, load_assignment: {cluster_name: a}}], listeners: [" + listenerAt("in", 80, "", chains...) + "]}"
 	file := eds.NewLoader(eds.Options{}).Load("envoy.yaml", []byte(text), true)
-	return deployment.Link(file).Deployments[0]
+	return plan.Alone(file).Deployments[0]
 }
 
 const tcpToA = `{name: tcp, typed_config: {` + extensions + `filters.network.tcp_proxy.v3.TcpProxy, cluster: a}}`

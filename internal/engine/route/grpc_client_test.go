@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -126,7 +126,7 @@ func TestVerdictsMatchTheGRPCClient(t *testing.T) {
 				if got := clientVerdict(t, file); got != want {
 					t.Errorf("grpc-go: got %s, want %s", got, want)
 				}
-				report := validate.RunFile(file, validate.Options{Clients: []diag.Client{diag.GRPC}, Deployments: deployment.Link(file)})
+				report := validate.RunFile(file, validate.Options{Clients: []diag.Client{diag.GRPC}, Deployments: plan.Alone(file)})
 				got := diag.Accept
 				if i := slices.IndexFunc(report.Resources, func(r validate.Resource) bool { return r.Verdicts[diag.GRPC].Kind != diag.Accept }); i >= 0 {
 					got = report.Resources[i].Verdicts[diag.GRPC].Kind

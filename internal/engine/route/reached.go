@@ -1,14 +1,11 @@
 package route
 
 import (
-	"slices"
-
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
-	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // Reached reports, for each route of a virtual host, whether it gets any requests. It does not if its runtime_fraction is 0, or if
@@ -37,15 +34,7 @@ func getsRequests(d *deployment.Deployment, c *deployment.Chain, host *routev3.V
 	return d.ReachedRoutes(host, Reached)[index] && !IsHealthCheck(c.HTTP, host.GetRoutes()[index])
 }
 
-// SendsRequests reports whether one of the selections is certain to give requests to its subsets of an assignment.
-func (all Selections) SendsRequests(s Selection, r *eds.Resource) bool {
-	isTestProxy := func(d *deployment.Deployment) bool {
-		return d.IsSecondaryTestProxy(r) && slices.Contains(d.Chains(), s.Chain())
-	}
-	proxy := all.users[0]
-	mayHaveOtherHosts := slices.ContainsFunc(all.users, isTestProxy) && !proxy.IsAddedByOverlay(s.File(), r)
-	if mayHaveOtherHosts || proxy.StubAmong(r, s.File()) != "" {
-		return false
-	}
-	return getsRequests(proxy, s.Chain(), s.host, s.index)
+// SendsRequests reports whether one of the selections is certain to give requests to its subsets.
+func (all Selections) SendsRequests(s Selection) bool {
+	return getsRequests(all.users[0], s.Chain(), s.host, s.index)
 }

@@ -35,6 +35,7 @@ type Selections struct {
 	cluster string
 	entries map[string]bool // the names under which routes reach the cluster: its own, and those of aggregate clusters
 	users   []*deployment.Deployment
+	routing deployment.Routing
 	runtime map[string]*structpb.Value
 }
 
@@ -44,25 +45,26 @@ func SelectedSubsets(d *deployment.Deployment, cluster string, o *simulate.Optio
 	if d == nil {
 		return Selections{}
 	}
-	return selectedBy(d.UsersOf(cluster), cluster, o)
+	return selectedBy(d.RoutingTo(cluster), cluster, o)
 }
 
-// SelectedIn is SelectedSubsets for the cluster of an assignment, which may lie in an overlay. d may be nil.
+// SelectedIn is SelectedSubsets for the cluster of an assignment, which may be one of several. d may be nil.
 func SelectedIn(d *deployment.Deployment, r *eds.Resource, o *simulate.Options) Selections {
 	if d == nil || r.Cluster == nil {
 		return Selections{}
 	}
-	return selectedBy(d.UsersOfHosts(r), r.ClusterName(), o)
+	return selectedBy(d.RoutingOf(r), r.ClusterName(), o)
 }
 
-func selectedBy(users []*deployment.Deployment, cluster string, o *simulate.Options) Selections {
-	senders := sendersOf(users, cluster)
+func selectedBy(routing deployment.Routing, cluster string, o *simulate.Options) Selections {
+	users, senders := routing.Users, sendersOf(routing, cluster)
 
 	all := Selections{
 		Matches: grouping.Map(senders, matchOf),
 		cluster: cluster,
 		entries: grouping.Set(senders, func(s deployment.Sender) string { return s.Cluster }),
 		users:   users,
+		routing: routing,
 		runtime: Runtime(users[0].Bootstrap, o),
 	}
 	all.Routes = all.selectionsOf(senders, ownRequests)
@@ -107,10 +109,10 @@ func (all Selections) selectionOf(flow *Flow, kind selectionKind, targets []simu
 }
 
 // sendersOf leaves out a route configuration on its own if a listener in another file uses it.
-func sendersOf(users []*deployment.Deployment, cluster string) (senders []deployment.Sender) {
+func sendersOf(routing deployment.Routing, cluster string) (senders []deployment.Sender) {
 	hasListener := map[*routev3.Route]bool{}
-	for _, d := range users {
-		for _, s := range d.Senders(cluster) {
+	for _, d := range routing.Users {
+		for _, s := range routing.SendersIn(d, cluster) {
 			senders = append(senders, s)
 			hasListener[s.Route] = hasListener[s.Route] || s.Chain.Listener != nil
 		}
@@ -195,7 +197,7 @@ func (all Selections) allMirrors() []Selection {
 	for _, d := range all.users {
 		for _, mirror := range d.Mirrors(all.cluster) {
 			fraction := mirror.Policy.GetRuntimeFraction()
-			if fraction == nil || readFraction(fraction, all.runtime).value() > 0 {
+			if all.routing.Has(mirror.Chain) && (fraction == nil || readFraction(fraction, all.runtime).value() > 0) {
 				senders = append(senders, mirror.Sender)
 			}
 		}

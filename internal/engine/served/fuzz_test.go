@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/engine/served"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -29,7 +29,7 @@ func FuzzFile(f *testing.F) {
 		set := served.Set{Listeners: decode(served.Listeners, listener), Routes: decode(served.Routes, routes), Clusters: decode(served.Clusters, cluster)}
 		_, set.AllClusters = set.TargetClusters()
 		file := set.File(eds.NewLoader(eds.Options{}), "server", nil, nil)
-		report := validate.RunFile(file, validate.Options{Deployments: deployment.Link(file)})
+		report := validate.RunFile(file, validate.Options{Deployments: plan.Alone(file)})
 		if isCorrupt && report.Count(diag.Error) == 0 {
 			t.Errorf("no error among %v", report.Findings)
 		}

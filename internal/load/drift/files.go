@@ -41,7 +41,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string, listers
 		files = append(files, ws.Parse(in.Name, data, in.Named))
 	}
 
-	workspace.Link(files)
+	ws.Link(files)
 	resources, limitations, err := assignmentsIn(files)
 	if err != nil {
 		return nil, err

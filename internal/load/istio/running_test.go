@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -38,7 +38,7 @@ func loadProxyYAML(nodeID, clusters string, listeners ...string) *eds.File {
 }
 
 func runningWith(nodeID string, listeners ...string) *Running {
-	return RunningSidecar(deployment.Link(loadProxyYAML(nodeID, "", listeners...)).Deployments[0])
+	return RunningSidecar(plan.Alone(loadProxyYAML(nodeID, "", listeners...)).Deployments[0])
 }
 
 func TestWhichProxiesAreSidecars(t *testing.T) {

@@ -26,24 +26,22 @@ type Referrer struct {
 
 // Find returns a file nearby that would load an output file if that had some content. If there is none, the notes say
 // what could not be searched.
-func Find(ctx context.Context, file string, pathMap []workspace.PathMapping, content []byte) (*Referrer, diag.Notes, error) {
-	nearby, err := Neighbours(ctx, pathMap, map[string][]byte{file: content}, nil)
+func Find(ctx context.Context, file string, c workspace.Config, content []byte) (*Referrer, diag.Notes, error) {
+	nearby, err := Neighbours(ctx, c, map[string][]byte{file: content})
 	if found := ReferrersIn(nearby.Files)[workspace.AbsPath(file)]; found != nil {
 		return found, nil, err
 	}
 	return nil, nearby.Notes, err
 }
 
-// Neighbours returns the files that would load some contents, and those that pair with the replaced files by name.
-func Neighbours(
-	ctx context.Context, pathMap []workspace.PathMapping, contents map[string][]byte, replaced []*workspace.File,
-) (workspace.Neighbourhood, error) {
-	tree := unsaved.WithContents(input.Disk(nil), contents)
-	ws, err := workspace.Open(ctx, workspace.Config{Input: input.Options{Tree: tree}, PathMap: pathMap})
+// Neighbours links some contents, as if they were saved, with the project.
+func Neighbours(ctx context.Context, c workspace.Config, contents map[string][]byte) (workspace.Neighbourhood, error) {
+	c.Input.Tree, c.ClusterFile, c.ProfileFor, c.Profile = unsaved.WithContents(input.Disk(nil), contents), "", nil, workspace.Profile{}
+	ws, err := workspace.Open(ctx, c)
 	if err != nil {
 		return workspace.Neighbourhood{}, err
 	}
-	return ws.NeighboursAmong(ctx, replaced, slices.Sorted(maps.Keys(contents))...), nil
+	return ws.Around(ctx, slices.Sorted(maps.Keys(contents))), nil
 }
 
 // ReferrersIn returns the first referrer of each file that some files load, by its absolute path.

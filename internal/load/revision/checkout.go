@@ -2,7 +2,6 @@ package revision
 
 import (
 	"context"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -29,12 +28,6 @@ type Checkout struct {
 	// IsSetting reports whether a file was read as a setting of the run.
 	IsSetting func(name string) bool
 	Unmerged  Unmerged
-}
-
-// changedInPaths returns the changed files that the paths include, with the old names of those that were moved there.
-func (c Checkout) changedInPaths() []string {
-	changed := slices.DeleteFunc(slices.Clone(c.Changed), func(name string) bool { return !c.InScope(name) })
-	return append(changed, slices.Sorted(maps.Values(c.Origins))...)
 }
 
 func (o *Options) describeCheckout(ctx context.Context, changes gittree.Changes) Checkout {

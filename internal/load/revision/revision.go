@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 )
@@ -23,6 +24,8 @@ type Options struct {
 	Paths []string
 	// IsNarrowed is that of workspace.Change.
 	IsNarrowed bool
+	// Known is for the settings of the working tree.
+	Known func() config.Known
 	// Config reads the working tree. Its variables come from EnvFiles and Overrides.
 	Config    workspace.Config
 	EnvFiles  []placeholder.EnvFile
@@ -48,6 +51,8 @@ type Sides struct {
 	Checkout Checkout
 	// Submodules are those in the paths that were updated.
 	Submodules []string
+	// StalePaths is set if an environment lists a path that the new side lacks. The harm of its deletion is the more useful answer.
+	StalePaths error
 }
 
 // NotFileError is returned for a path that names a live source or standard input.
@@ -101,7 +106,7 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 		}
 	}
 
-	s.New.Config.Change.FindLoaders(ctx, s.New.Config, s.Checkout.changedInPaths())
+	s.StalePaths = o.checkEnvironments(ctx, s.New.Config)
 	return s, nil
 }
 
@@ -113,9 +118,9 @@ func (o *Options) configs(ctx context.Context, changes gittree.Changes) (was, no
 	now = o.Config
 	now.ClusterFile = o.Base.Spelling(now.ClusterFile)
 	now.Input.Exclude = func(name string) bool { return o.Config.Input.Exclude(name) || !isTracked(name) }
-	now.Change = &workspace.Change{Old: o.Base, New: now.Input.Tree, InScope: o.inScope, IsUnchanged: isUnchanged, IsNarrowed: o.IsNarrowed}
-	if o.isWholeCheckout() { // which spares the search a test of each file
-		now.Change.InScope = func(string) bool { return true }
+	now.Change = &workspace.Change{Old: o.Base, IsUnchanged: isUnchanged, IsNarrowed: o.IsNarrowed}
+	if now.Change.Settings, err = o.newSettings(ctx); err != nil {
+		return was, now, err
 	}
 
 	was = now

@@ -167,7 +167,7 @@ func TestProjectComesFromRevision(t *testing.T) {
 	enterChange(t, files{".edsctl.yaml": "exclude: [old]\n"}, files{".edsctl.yaml": "exclude: [new]\n", "app/a.yaml": "a: 1"})
 	t.Chdir("app")
 
-	project, err := Project(t.Context(), againstHead(t).Base, "HEAD", config.Known{})
+	project, err := Project(t.Context(), againstHead(t).Base, "HEAD", func() config.Known { return config.Known{} })
 	must(t, err)
 	equal(t, "excludes", project.Exclude, []string{"old"})
 	equal(t, "directory", project.Dir, filepath.ToSlash(workspace.AbsPath("..")))

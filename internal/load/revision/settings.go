@@ -10,7 +10,9 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/project"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -19,7 +21,7 @@ import (
 )
 
 // Project reads the project file that applies to the working directory in a revision. It returns nil if there is none.
-func Project(ctx context.Context, base *gittree.Tree, baseName string, known config.Known) (*config.File, error) {
+func Project(ctx context.Context, base input.Tree, baseName string, known func() config.Known) (*config.File, error) {
 	name, found := findProjectFile(base)
 	if !found {
 		return nil, nil
@@ -29,7 +31,7 @@ func Project(ctx context.Context, base *gittree.Tree, baseName string, known con
 	if err != nil {
 		return nil, fmt.Errorf("%s in %s: %w", name, baseName, err)
 	}
-	file, err := config.Parse(name, data, known)
+	file, err := config.Parse(name, data, known())
 	if err != nil {
 		return nil, fmt.Errorf("in %s: %w", baseName, err)
 	}
@@ -38,7 +40,7 @@ func Project(ctx context.Context, base *gittree.Tree, baseName string, known con
 	return file, nil
 }
 
-func findProjectFile(tree *gittree.Tree) (string, bool) {
+func findProjectFile(tree input.Tree) (string, bool) {
 	for dir := "."; ; dir = path.Join(dir, "..") {
 		for _, base := range []string{config.ProjectFile, ".edsctl.yml"} {
 			name := path.Join(dir, base)
@@ -46,10 +48,25 @@ func findProjectFile(tree *gittree.Tree) (string, bool) {
 				return name, true
 			}
 		}
-		if abs := tree.Abs(dir); abs == filepath.Dir(abs) {
+		if abs := workspace.AbsPath(dir); abs == filepath.Dir(abs) {
 			return "", false
 		}
 	}
+}
+
+// newSettings returns those of the new side, or the revision's if they link the same files.
+func (o *Options) newSettings(ctx context.Context) (*config.File, error) {
+	now, err := Project(ctx, o.Config.Input.Tree, "the working tree", o.Known)
+	if err != nil || now.LinksLike(o.Config.Settings) {
+		return o.Config.Settings, err
+	}
+	return now, nil
+}
+
+// checkEnvironments fails if the new side lacks a path that its settings list.
+func (o *Options) checkEnvironments(ctx context.Context, now workspace.Config) error {
+	projects := project.New(&checkout.Scope{}, project.Options{Input: now.Input, Settings: now.Change.Settings})
+	return projects.CheckPaths(ctx, o.Base.Omits)
 }
 
 func (o *Options) envFileNames() []string {

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/model/subscription"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
@@ -67,7 +67,7 @@ func withoutRetiredRoutes(dump *eds.File) []*eds.Config {
 
 // routedStaticClusters returns the clusters of the bootstrap to which routes lead.
 func routedStaticClusters(f *eds.File) (names []string) {
-	for _, d := range deployment.Link(f).Deployments {
+	for _, d := range plan.Alone(f).Deployments {
 		for _, c := range cmp.Or(d.Bootstrap, &eds.Bootstrap{}).Clusters {
 			if usage := d.Usage(c.Message.GetName()); usage.HTTP || usage.TCP {
 				names = append(names, c.Message.GetName())

@@ -6,7 +6,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/model/coverage"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -19,7 +19,7 @@ func (f *Fetched) ValidateTargets(name string, options validate.Options) (valida
 		_, isAssignment := c.Message.(*endpointv3.ClusterLoadAssignment)
 		return isAssignment
 	})
-	options.Deployments = deployment.Link(file)
+	options.Deployments = plan.Alone(file)
 	file.Resources = options.Deployments.Resources(file)
 	return validate.RunFile(file, options), coverage.Summarize([]coverage.Input{{File: file}})
 }

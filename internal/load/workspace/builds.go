@@ -25,7 +25,7 @@ import (
 type builds struct {
 	w       *Workspace
 	inputs  map[string]*input.File // by real path
-	named   map[string]bool        // the real paths of the arguments
+	named   map[string]bool        // the real paths of the arguments, and of the builds that are declared
 	all     []*kustomize.Build
 	proxies []*BuiltProxy
 	keys    map[keyPlace]*builtKey
@@ -36,6 +36,8 @@ type builds struct {
 	// isBuilt has the names of the inputs that are read only with their builds.
 	isBuilt   map[string]bool
 	isKeyOnly map[string]bool // see isKey
+	setAside  []*input.File   // the inputs that are whole keys, which a bootstrap outside the builds may still load
+	isOpen    map[string]bool // the keys of the deployed proxies that ask a server
 }
 
 // BuiltProxy is one proxy of a Kustomize build, or the Envoy configuration that a build has without a bootstrap.
@@ -82,7 +84,7 @@ func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*inp
 		return b
 	}
 
-	b.named = grouping.Set(args, w.scope.RealPath)
+	b.named = grouping.Set(append(b.declared(), args...), w.scope.RealPath)
 	for _, in := range slices.Backward(inputs) {
 		b.inputs[w.scope.RealPath(in.Name)] = in
 	}
@@ -91,6 +93,23 @@ func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*inp
 	}
 	b.selectProxies(ctx)
 	return b
+}
+
+// declared returns the directories of the builds that an environment lists, unless it lists another that includes them.
+func (b *builds) declared() (dirs []string) {
+	for _, paths := range b.w.projects.ListedPaths() {
+		listed := slices.DeleteFunc(slices.Clone(b.all), func(build *kustomize.Build) bool { return !slices.Contains(paths, build.Dir) })
+		for _, build := range listed {
+			if !slices.ContainsFunc(listed, func(other *kustomize.Build) bool { return includes(other, build) }) {
+				dirs = append(dirs, build.Dir)
+			}
+		}
+	}
+	return dirs
+}
+
+func includes(outer, inner *kustomize.Build) bool {
+	return slices.ContainsFunc(outer.Includes, func(next *kustomize.Build) bool { return next == inner || includes(next, inner) })
 }
 
 func (w *Workspace) isFileInput(name string) bool {
@@ -243,10 +262,12 @@ func (g *keyGroup) mayUse(baseNames map[string]bool) bool {
 // markBuilt finds the files that have no use outside their builds. A whole file that is deployed without a bootstrap may be served
 // to any proxy.
 func (b *builds) markBuilt() {
-	b.isKeyOnly = map[string]bool{}
+	b.isKeyOnly, b.isOpen = map[string]bool{}, map[string]bool{}
 	mayBeServed := map[string]bool{}
 	for _, p := range b.proxies {
+		asksServer := slices.ContainsFunc(p.keys, func(key *builtKey) bool { return key.asksServer })
 		for _, key := range p.keys {
+			b.isOpen[key.File] = b.isOpen[key.File] || p.IsDeployed && asksServer && !key.isHosts
 			mayBeServed[key.File] = mayBeServed[key.File] || p.IsDeployed && !p.hasBootstrap
 			b.isKeyOnly[key.File] = (b.isKeyOnly[key.File] || key.isConfiguration) && !mayBeServed[key.File]
 		}
@@ -262,6 +283,11 @@ func (b *builds) markBuilt() {
 // isKey reports whether any file of the project has no partners but those that its builds give it.
 func (b *builds) isKey(name string) bool {
 	return len(b.isKeyOnly) > 0 && b.isKeyOnly[b.w.scope.RealPath(name)]
+}
+
+// isClosed reports whether a file is a key that cannot be a partner of the files outside its builds either. b may be nil.
+func (b *builds) isClosed(name string) bool {
+	return b != nil && b.isKey(name) && !b.isOpen[b.w.scope.RealPath(name)]
 }
 
 // selected returns the keys of the selected proxies, each once.
@@ -296,6 +322,7 @@ type builtKey struct {
 	digest     uint64
 
 	isConfiguration, isBootstrap bool
+	isHosts, asksServer          bool
 	references                   []string // the base names of the paths in it
 }
 
@@ -306,6 +333,7 @@ type keyPlace struct {
 
 var (
 	bootstrapKey  = regexp.MustCompile(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*:`)
+	serverKey     = regexp.MustCompile(`\b(ads|self|api_config_source|apiConfigSource)["']?\s*:`)
 	referencedKey = regexp.MustCompile(`\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
 )
 
@@ -329,6 +357,8 @@ func (b *builds) keyOf(key *kustomize.Key) *builtKey {
 
 	k.isConfiguration = MentionsEnvoy(text) || skim.ContainsAny(text, "cluster_name", "clusterName")
 	k.isBootstrap = skim.ContainsAny(text, "ic_resources", "icResources") && bootstrapKey.Match(text)
+	k.isHosts = holdsOnlyAssignments(text)
+	k.asksServer = k.isConfiguration && serverKey.Match(text)
 	if skim.MayReference(k.Name, text) {
 		for _, match := range referencedKey.FindAllSubmatch(text, -1) {
 			k.references = append(k.references, path.Base(string(match[1])))

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
-	"github.com/edsctl/edsctl/internal/read/gittree"
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/load/project"
 )
 
 // kustomizationsAround returns the files of the project's kustomizations, and of those among the inputs.
@@ -18,20 +18,10 @@ func (w *Workspace) kustomizationsAround(ctx context.Context, reader *kustomize.
 		return nil
 	}
 
-	project := w.scope.Project()
-	var all []string
-	if top := w.scope.WorkTree(path.Join(project, "any")); top != "" {
-		all, _ = gittree.List(ctx, w.config.Input.Tree, top) // the inputs are still of use
-	} else {
-		found, _ := input.Find(ctx, []string{project}, input.Options{Tree: w.config.Input.Tree, Include: []string{"Kustomization"}})
-		for _, f := range found {
-			all = append(all, w.scope.Abs(f.Name))
-		}
-	}
-
-	for _, file := range all {
-		if kustomize.IsFile(file) && !w.isInExcluded(w.relativeName(file)) {
-			names = append(names, file)
+	arguments := grouping.Map(append(slices.Clone(inputs), "any"), func(name string) project.Argument { return project.Argument{Name: name} })
+	for _, file := range w.projects.Around(ctx, arguments, nil).Names {
+		if kustomize.IsFile(file) && !w.isInExcluded(file) {
+			names = append(names, w.scope.Abs(file))
 		}
 	}
 	return names

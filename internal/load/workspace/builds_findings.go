@@ -106,7 +106,7 @@ func (g *keyGroup) ownErrors(ctx context.Context) map[findingPlace]bool {
 
 	g.loaded.ownErrors = map[findingPlace]bool{}
 	s, files := g.read(ctx, func(key *builtKey) bool { return key.isConfiguration }, true)
-	s.w.chooseClients(files, nil)
+	s.w.chooseClients(files, nil, nil)
 	for _, f := range files {
 		Link([]*File{f})
 		for _, finding := range s.w.Findings(f) {

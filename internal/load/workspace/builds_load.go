@@ -71,7 +71,11 @@ func (g *keyGroup) load(ctx context.Context) *loadedGroup {
 		f.Manifests = followedTexts(f.File, func(text eds.FollowedFile) bool { return l.isInline[text.Name] })
 	}
 
-	s.w.chooseClients(files, nil)
+	oneCircle := map[string]int{}
+	for _, f := range files {
+		oneCircle[f.Name] = 0
+	}
+	s.w.chooseClients(files, nil, oneCircle)
 	Link(files)
 	s.w.checkNames(files, nil)
 

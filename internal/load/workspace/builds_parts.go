@@ -40,6 +40,8 @@ func (b *builds) readOthers(ctx context.Context, inputs []*input.File) []*File {
 		case isSelected[in.Name] && in.Named: // it names its build
 		case !b.isBuilt[in.Name]:
 			others = append(others, in)
+		case b.isClosed(in.Name):
+			b.setAside = append(b.setAside, in)
 		}
 	}
 	return append(b.w.readAll(ctx, others), manifests...)
@@ -82,15 +84,14 @@ func (b *builds) parts() (parts []*part) {
 	return parts
 }
 
-// Deployed returns the linked files of the deployed proxies whose builds use some inputs. isKey is builds.isKey.
-func (w *Workspace) Deployed(ctx context.Context, args []string, inputs []*input.File) (files []*File, isKey func(name string) bool) {
-	b := w.findBuilds(ctx, args, inputs)
+// deployed returns the linked files of the deployed proxies that use an input.
+func (b *builds) deployed() (files []*File) {
 	for _, p := range b.parts() {
 		if p.group.IsDeployed {
 			files = append(files, p.files...)
 		}
 	}
-	return files, b.isKey
+	return files
 }
 
 // withBuilds adds the selected proxies of builds to the inventory of the other parts. One that is not deployed counts only for

@@ -1,12 +1,14 @@
 package workspace
 
 import (
+	"cmp"
+	"context"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
-	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/internal/read/skim"
@@ -16,7 +18,12 @@ import (
 
 // ChooseClient gives a file from Read the client that Load would give it.
 func (w *Workspace) ChooseClient(f *File) {
-	w.chooseClients([]*File{f}, nil)
+	if clients, isLinked := w.clients[AbsPath(f.Name)]; isLinked && f.Profile.HasDefaultClient {
+		f.Profile.Validation, f.signs = clients.Profile.Validation, clients.signs
+		return
+	}
+
+	w.chooseClients([]*File{f}, nil, nil)
 	for _, r := range f.Resources {
 		if r.Bootstrap != nil && readsPath(r) { // from WithClustersFor
 			f.addClients(w.config.ProfileFor(r.Bootstrap.File).Validation.Clients)
@@ -28,17 +35,29 @@ func (f *File) addClients(clients []diag.Client) {
 	f.Profile.Validation.Clients = JoinClients(f.Profile.Validation.Clients, clients)
 }
 
-// Unwritten returns a file for an assignment that is about to be written, with the client that it will have.
-func (w *Workspace) Unwritten(name string) *File {
+// Unwritten returns a file for an assignment that is about to be written, with the client of the files beside it.
+func (w *Workspace) Unwritten(ctx context.Context, name string) *File {
 	w.scope.Add(name)
 	f := &File{File: &eds.File{Name: name, Resources: []*eds.Resource{{File: name}}}, Profile: w.config.ProfileFor(name)}
+
+	beside := w.listDirectory(path.Dir(name))
+	others := w.derive()
+	others.clientSigns = &sync.Map{}
+	linked := others.Around(ctx, beside[:min(len(beside), maxExamples)]).Files
+	if i := slices.IndexFunc(linked, func(other *File) bool { return !other.isNeighbour && other.signs != nil }); i >= 0 {
+		w.clientSigns.LoadOrStore(w.scope.Abs(path.Dir(name)), linked[i].signs)
+	}
+
 	w.ChooseClient(f)
 	return f
 }
 
-// chooseClients gives each unlinked file for which no client was chosen the client of its directory. A file that a bootstrap
+// maxExamples is how many files of a directory show the client of a new one.
+const maxExamples = 10
+
+// chooseClients gives each unlinked file for which no client was chosen the client of the files that it is linked with or lies beside. A file that a bootstrap
 // loads gets the bootstrap's client, beside any that was chosen for it.
-func (w *Workspace) chooseClients(files, neighbours []*File) {
+func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]int) {
 	all := slices.Concat(files, neighbours)
 	loaded := map[string][]diag.Client{} // with the clients of the bootstraps
 	for _, f := range all {
@@ -61,7 +80,7 @@ func (w *Workspace) chooseClients(files, neighbours []*File) {
 		return !hasBootstrap && !isLoaded
 	}
 
-	for dir, members := range w.groupByDirectory(all) {
+	for dir, members := range w.groupByCircle(all, circles) {
 		var signs *clientSigns
 		for _, f := range members {
 			if !isUndecided(f) {
@@ -96,11 +115,18 @@ func (f *File) narrowsLibraries() bool {
 	return len(options.Clients) > 1 && options.Libraries != 0 && options.Libraries != diag.AllLibraries
 }
 
-// groupByDirectory treats an input that is in no directory as a directory of its own.
-func (w *Workspace) groupByDirectory(files []*File) map[string][]*File {
-	groups := map[string][]*File{}
+// groupByCircle groups files by plan.Result.Circles, under the first directory of each. An input that is in no directory stays alone.
+func (w *Workspace) groupByCircle(files []*File, circles map[string]int) map[string][]*File {
+	groups, directories := map[string][]*File{}, map[int]string{}
 	for _, siblings := range grouping.By(files, func(f *File) string { return path.Dir(f.Name) }) {
-		dir := deployment.DirectoryOf(w.scope.Abs(siblings[0].Name))
+		dir := w.scope.Abs(path.Dir(siblings[0].Name))
+		for _, f := range siblings {
+			if circle, isPlanned := circles[f.Name]; isPlanned && w.isInTree(f) {
+				directories[circle] = cmp.Or(directories[circle], dir)
+				dir = directories[circle]
+			}
+		}
+
 		for _, f := range siblings {
 			if w.isInTree(f) {
 				groups[dir] = append(groups[dir], f)
@@ -144,8 +170,8 @@ func (w *Workspace) readSiblings(known []*File, hasAPIListener bool) (others []*
 	for _, f := range known {
 		isKnown[w.scope.Abs(f.Name)] = !f.Profile.Validation.AssignmentsOnly
 	}
-	s := w.newSearch()
-	names := slices.DeleteFunc(s.listDirectory(s.homeOf(path.Dir(known[0].Name))), func(name string) bool {
+	s := w.derive()
+	names := slices.DeleteFunc(w.listDirectory(path.Dir(known[0].Name)), func(name string) bool {
 		return isKnown[w.scope.Abs(name)] || w.isExcluded(name) || w.Uses(name)
 	})
 
@@ -172,15 +198,12 @@ func (w *Workspace) readSiblings(known []*File, hasAPIListener bool) (others []*
 	return others
 }
 
-// listDirectory returns the configuration files of a directory and of the role directories in it.
-func (s *search) listDirectory(dir string) (names []string) {
-	entries, _ := s.config.Input.Tree.ReadDir(dir) // the inputs then decide alone
+// listDirectory returns the configuration files of a directory.
+func (w *Workspace) listDirectory(dir string) (names []string) {
+	entries, _ := w.config.Input.Tree.ReadDir(dir) // the inputs then decide alone
 	for _, entry := range entries {
-		switch name := path.Join(dir, entry.Name()); {
-		case entry.Name()[0] == '.':
-		case entry.IsDir() && deployment.IsRoleDirectory(entry.Name()):
-			names = append(names, s.listDirectory(name)...)
-		case hasConfigExtension(name), placeholder.MatchesSourceGlobs(name):
+		name := path.Join(dir, entry.Name())
+		if entry.Name()[0] != '.' && (hasConfigExtension(name) || placeholder.MatchesSourceGlobs(name)) {
 			names = append(names, name)
 		}
 	}

@@ -7,17 +7,20 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/load/edsfile"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -38,11 +41,12 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	profile := Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}}
 	w.clusters, w.misshapen = clusterOwners{}, Misshapen{}
 	var all []*eds.File
-	var chosen deployment.Inputs
-	if info, err := w.config.Input.Tree.Stat(w.config.ClusterFile); err != nil || !info.IsDir() { // a glob names its files
-		chosen.Named = grouping.Set(files, func(f *input.File) string { return f.Name })
-	}
-	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment { return chosen.Link(all...).Deployments })
+	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment {
+		locate := func(name string) plan.Place {
+			return plan.Place{Path: filepath.ToSlash(w.scope.Abs(name)), IsArgument: true}
+		}
+		return plan.Link(all, plan.Settings{Locate: locate, Inputs: deployment.Inputs{Identify: w.scope.Abs}}).Deployments
+	})
 
 	for _, file := range files {
 		data, err := w.readInput(ctx, file)
@@ -186,7 +190,7 @@ func (c clusterOwners) attachTo(resources, fallback []*eds.Resource, p Profile, 
 		owners := slices.DeleteFunc(slices.Clone(c[cmp.Or(r.NamedBy, r).Name]), isForTwin)
 		switch {
 		case allUseFile && len(resources) == 1 && lacksCluster(r):
-			readsOtherFile := func(owner *eds.Resource) bool { return edsfile.ReadsOther(owner, r.File) }
+			readsOtherFile := func(owner *eds.Resource) bool { return ReadsOtherFile(owner, r.File) }
 			owners = slices.Concat(owners, slices.DeleteFunc(c.askingForOtherThan(r.Name), readsOtherFile))
 		case len(owners) == 0 && r.Cluster == nil:
 			owners = fallback
@@ -235,7 +239,7 @@ func (c clusterOwners) fallbackClusters(resources []*eds.Resource) []*eds.Resour
 // AttachCluster gives r the cluster and the bootstrap of another resource.
 //
 // An assignment normally gets its cluster while it is loaded or linked. The cluster is attached separately in only three cases:
-// for --cluster, for the unsaved result of edit (neighbours_clusters.go), and in diff, where one side can borrow the cluster of
+// for --cluster, for the unsaved result of edit (uses.go), and in diff, where one side can borrow the cluster of
 // the other (copies.go, and lendCluster in impact/match).
 func AttachCluster(r, owner *eds.Resource, p Profile) {
 	cluster := *owner.Cluster
@@ -247,4 +251,26 @@ func AttachCluster(r, owner *eds.Resource, p Profile) {
 	if cluster.Message.GetLoadAssignment() != nil && policy.ClusterType(cluster.Message) != policy.TypeEDS && p.Validation.Source == "" {
 		r.Source = eds.FromCDS // it takes the place of the cluster's own load_assignment
 	}
+}
+
+// ReadsOtherFile reports whether the cluster of r plainly gets its hosts from another file than the named one. A namesake may be
+// an overlay or a template of the cluster's file, so it does not count as another.
+func ReadsOtherFile(r *eds.Resource, name string) bool {
+	if r.Cluster == nil {
+		return false
+	}
+	source := envoyapi.SourceFile(r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig())
+	if source == "" || strings.HasPrefix(filepath.Base(name), filepath.Base(source)) {
+		return false
+	}
+	if !filepath.IsAbs(source) {
+		source = filepath.Join(filepath.Dir(r.Cluster.File), source)
+	}
+
+	read, err := os.Stat(source)
+	if err != nil {
+		return false
+	}
+	named, err := os.Stat(name)
+	return err == nil && !os.SameFile(read, named)
 }

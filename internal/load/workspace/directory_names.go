@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -32,8 +33,8 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 		}
 	}
 
-	waiting := w.findWaiting(all, neighbours)
-	meant := w.clustersByTitle(all, waiting)
+	waiting := w.findWaiting(all, slices.Concat(files, neighbours))
+	meant := clustersByTitle(all, waiting)
 	for _, d := range directories {
 		maps.Copy(meant, w.clustersByOwnName(d, written[d.path], waiting))
 		if a, cluster := d.findRename(written[d.path], w.config.Input.Tree); a != nil {
@@ -46,13 +47,63 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 	}
 }
 
-// clustersByTitle finds the assignments that no cluster asks for, and whose files are named after what a cluster of their folder
-// or of Config.ClusterFile asks for in vain. It returns that cluster for each.
-func (w *Workspace) clustersByTitle(inputs []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
+// waitingClusters are those that ask a server for an assignment, and get none of their own.
+type waitingClusters struct {
+	byRequest, byOwnName map[string]*eds.Resource
+}
+
+// findWaiting finds none if every assignment of the inputs has its cluster.
+func (w *Workspace) findWaiting(inputs []*eds.Resource, linked []*File) waitingClusters {
+	waiting := waitingClusters{map[string]*eds.Resource{}, map[string]*eds.Resource{}}
+	if !slices.ContainsFunc(inputs, lacksCluster) {
+		return waiting
+	}
+	add := func(r *eds.Resource) {
+		if awaitsServer(r) {
+			waiting.byRequest[r.Name], waiting.byOwnName[r.ClusterName()] = r, r
+		}
+	}
+
+	for _, f := range slices.Backward(linked) {
+		for _, r := range f.writtenResources() {
+			if r.Cluster != nil && !f.Deployments.HasOwnHosts(r) {
+				add(cmp.Or(r.NamedBy, r))
+			}
+		}
+	}
+
+	isSupplied := grouping.Set(separateAssignments(inputs), func(r *eds.Resource) string { return r.Name })
+	for _, r := range w.GivenClusters() {
+		if !isSupplied[r.Name] {
+			add(r)
+		}
+	}
+	return waiting
+}
+
+// awaitsServer reports whether r is a cluster that has no assignment, and gets it from a server.
+func awaitsServer(r *eds.Resource) bool {
+	return r.Kind() == eds.KindCluster && deployment.NeedsAssignment(r) && !readsPath(r)
+}
+
+// titlesOf returns the names that a file may be named after. Each of orders.yaml, orders-eds.yaml and orders/endpoints.yaml has the
+// title "orders". They only inform hints.
+func titlesOf(file string) []string {
+	stem := stemOf(file)
+	titles := []string{filepath.Base(filepath.Dir(file))}
+	if first, last := strings.IndexAny(stem, ".-_"), strings.LastIndexAny(stem, ".-_"); first > 0 {
+		titles = append(titles, stem[first+1:], stem[:last])
+	}
+	return append(titles, stem)
+}
+
+// clustersByTitle finds the assignments that no cluster asks for, and whose files are named after what a cluster asks for in vain.
+// It returns that cluster for each.
+func clustersByTitle(inputs []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
 	meant := map[*eds.Resource]*eds.Resource{}
-	for _, a := range w.unaskedAmong(inputs, waiting) {
-		for _, title := range deployment.TitlesOf(w.scope.Abs(a.File)) {
-			if cluster := waiting.byRequest.find(w.folderOf(a.File), title); cluster != nil {
+	for _, a := range unaskedAmong(inputs) {
+		for _, title := range titlesOf(a.File) {
+			if cluster := waiting.byRequest[title]; cluster != nil && title != a.Name {
 				meant[a] = cluster
 			}
 		}
@@ -64,8 +115,8 @@ func (w *Workspace) clustersByTitle(inputs []*eds.Resource, waiting waitingClust
 // directory must have been read, because any of its files may have the right assignment.
 func (w *Workspace) clustersByOwnName(d directory, resources []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
 	meant := map[*eds.Resource]*eds.Resource{}
-	for _, a := range w.unaskedAmong(resources, waiting) {
-		if cluster := waiting.byOwnName.find(w.folderOf(a.File), a.Name); cluster != nil {
+	for _, a := range unaskedAmong(resources) {
+		if cluster := waiting.byOwnName[a.Name]; cluster != nil && cluster.Name != a.Name {
 			meant[a] = cluster
 		}
 	}
@@ -76,11 +127,9 @@ func (w *Workspace) clustersByOwnName(d directory, resources []*eds.Resource, wa
 	return meant
 }
 
-// unaskedAmong returns the assignments without a cluster, except those whose cluster is ambiguous.
-func (w *Workspace) unaskedAmong(resources []*eds.Resource, waiting waitingClusters) []*eds.Resource {
-	return slices.DeleteFunc(slices.Clone(resources), func(r *eds.Resource) bool {
-		return !lacksCluster(r) || r.Name == "" || waiting.isAsked[request{w.folderOf(r.File), r.Name}]
-	})
+// unaskedAmong returns the named assignments that have no cluster.
+func unaskedAmong(resources []*eds.Resource) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(resources), func(r *eds.Resource) bool { return !lacksCluster(r) || r.Name == "" })
 }
 
 // writtenResources returns the resources of an input, unless a proxy has reported them or another input has them too.
@@ -110,8 +159,7 @@ func (d directory) findRename(resources []*eds.Resource, tree input.Tree) (assig
 
 	a, c := assignments[0], clusters[0]
 	isMisnamed := a.Name != "" && a.Name != c.Name
-	isAmbiguous := slices.ContainsFunc(a.Problems, isAmbiguity)
-	if !isMisnamed || isAmbiguous || !d.isComplete(tree) {
+	if !isMisnamed || !d.isComplete(tree) {
 		return nil, nil
 	}
 	return a, c

@@ -12,17 +12,18 @@
 //     - Facts from outside a file: cluster*.go for --cluster, and node.go for Envoy's command line.
 //     - The keys of Kustomize builds, each proxy of which is read and linked on its own: builds*.go.
 //  3. Translate adds what istiod generates: istio.go, environments.go and kustomize.go.
-//  4. Search finds the neighbours, which are the files outside the inputs that use them: neighbours*.go, and change*.go for a
-//     comparison with a revision. left_out*.go names the proxies that it could not use.
-//  5. Link pairs clusters with assignments, and narrows the result to the user's paths: neighbours_link.go, selection*.go,
-//     empty_lists.go and responses.go. directory*.go and waiting_clusters.go check the names that found no partner, and
-//     client*.go chooses between Envoy and gRPC.
+//  4. Search decodes the neighbours, which are the other files of the project that can affect the links: loading.go, search.go,
+//     focus.go and partner_templates.go. left_out.go names those that it could not use. comparison.go does this for two sides, and
+//     around.go for a file that is about to be written.
+//  5. Link has package plan pair the resources, and narrows the result to the user's paths: link.go, selection*.go, asides.go,
+//     empty_lists.go and responses.go. directory*.go checks the names that found no partner, and client*.go chooses between Envoy
+//     and gRPC.
 //  6. The result has one of three forms:
 //     - Findings: validate.go, findings.go and names.go.
 //     - Resources to simulate or compare: inventory.go, assignment*.go, proxy.go, missing.go, rejections.go, copies.go and
 //     file_kind.go.
-//     - Files to edit: editable*.go.
+//     - Files to edit: editable*.go and uses.go.
 //
-// The remaining files make the notes and errors that go with a result: config_notes.go, path_errors.go, skipped_assignments.go,
-// unread_routes.go, unused_inputs.go and variants.go.
+// The remaining files make the notes and errors that go with a result: config_notes.go, pairs.go, path_errors.go, settings.go,
+// skipped_assignments.go, unread_routes.go, unused_inputs.go and variants.go.
 package workspace

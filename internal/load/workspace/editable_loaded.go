@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"path"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
@@ -95,23 +93,6 @@ func (w *Workspace) CheckIncluded(l Loaded, paths []string) error {
 	return nil
 }
 
-// OtherBootstraps returns, for each of some files, the bootstraps that load it and are not among the inputs.
-func (w *Workspace) OtherBootstraps(ctx context.Context, names, inputs []string) map[string][]string {
-	s := w.newSearch(names...)
-	s.config.ClusterFile = "" // it supplies a cluster, but does not say who else loads the files
-
-	users := map[string][]string{}
-	for _, l := range LoadedBy(s.run(ctx, inputs...).Files) {
-		if l.Absent || slices.Contains(users[l.File], l.By.Name) {
-			continue
-		}
-		if len(l.By.Bootstraps()) > 0 && !w.isRedirected(l) {
-			users[l.File] = append(users[l.File], l.By.Name) // the search spells the files like the names
-		}
-	}
-	return users
-}
-
 // isRedirected reports whether a reference would lead to another file without Config.PathMap, which was then probably given for
 // another bootstrap.
 func (w *Workspace) isRedirected(l Loaded) bool {
@@ -137,8 +118,6 @@ func (w *Workspace) Writable(ctx context.Context, l Loaded) (*input.File, error)
 		return nil, errors.New("it is a template that stands in for the missing file " + l.reference())
 	case isKey && w.hasUnloadedNamesake(l):
 		return nil, errors.New("it has a second assignment named " + l.Name + ", which " + from + " does not load")
-	case !isKey && !w.isCertain(from, l.reference(), l.File):
-		return nil, errors.New("it is only a guess for the path " + l.reference() + " in " + from)
 	case !w.isInTreeOf(from, l.File):
 		return nil, errors.New("it is outside the directory and the git work tree of " + from)
 	}
@@ -168,20 +147,6 @@ func (l Loaded) reference() string {
 		return file.GetPath()
 	}
 	return source.GetPath() //nolint:staticcheck // deprecated, and in use
-}
-
-// isCertain reports whether a file was found by Config.PathMap or by the referenced path itself, and not by a convention.
-func (w *Workspace) isCertain(from, reference, found string) bool {
-	if _, isMapped := w.mapPath(reference); isMapped {
-		return true
-	}
-
-	clean, dir := path.Clean(filepath.ToSlash(reference)), path.Dir(from)
-	places := append(w.inEnclosing(from, reference), clean, path.Join(dir, clean))
-	if !strings.HasPrefix(clean, "../") {
-		places = append(places, suffixesIn(dir, clean)...)
-	}
-	return slices.ContainsFunc(places, func(place string) bool { return w.scope.Abs(place) == w.scope.Abs(found) })
 }
 
 // isInTreeOf reports whether a file, after its links are resolved, is below the directory of another or in its git work tree.

@@ -22,6 +22,7 @@ func (f *File) validate() validate.Report {
 	options.Responses = f.responses
 	report := validate.RunFile(f.File, options)
 	f.selection.dropOutside(&report)
+	f.addAsides(&report, NameFilter{}, func() validate.Options { return options })
 	return report
 }
 

@@ -25,6 +25,8 @@ type Inventory struct {
 	Files []*File
 	// Unnamed has the files, by name, that are read only to show the effects of a Change.
 	Unnamed map[string]bool
+	// Variants name the references that may mean another file. Notes has them too, except in a comparison.
+	Variants diag.Notes
 	// Skipped are the inputs without Envoy configuration.
 	Skipped []*File
 	// Templates are the inputs that are Unevaluated.
@@ -41,7 +43,7 @@ type Inventory struct {
 	builds          *builds
 	otherInputs     *Inventory
 	configs         map[string]*File // by the file that holds a bootstrap, listener or route configuration
-	leftOut         *leftOutFinder
+	leftOut         leftOutFiles
 	omitConfigNotes bool
 	isCompared      bool // a comparison reports rejections itself
 	subject         string
@@ -57,10 +59,16 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	var errs []error
 	inv := &Inventory{Mesh: p.mesh, Notes: slices.Concat(p.mesh.Notes, emptyRenderings(p.files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
-	inv.isCompared, inv.leftOut = w.config.Compared, p.leftOut
+	inv.isCompared, inv.leftOut, inv.Variants = w.config.Compared, p.leftOut, p.variants
 	groupResponses(p.files, (*File).simulationOptions)
 	for _, f := range p.files {
-		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
+		inv.Files = append(inv.Files, f)
+		if !f.hasStandIn {
+			inv.Deployments = f.Deployments.Deployments
+		}
+		if f.unnamed != nil {
+			inv.Unnamed = f.unnamed
+		}
 		switch {
 		case f.Referenced:
 		case f.sidecar != nil:
@@ -73,12 +81,8 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	}
 
 	if !inv.isCompared { // a comparison has them only for its new side
-		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, p.notes, w.VariantNotes(p.files))
+		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, p.notes, p.variants)
 	}
-	if c := w.config.Change; c != nil && p.rendering == "" && p.group == nil && w.config.Input.Tree != c.Old {
-		inv.Notes = append(inv.Notes, c.notes...)
-	}
-	inv.Unnamed = findUnnamed(p.files)
 	return inv, errors.Join(errs...)
 }
 

@@ -14,34 +14,29 @@ func TestProxiesGetHostsOrAreNamed(t *testing.T) {
 	starved := staticProxy("", cartCluster(), cartListener("v2"))
 	differing := staticProxy("", cartCluster()+"  connect_timeout: 2s\n", cartListener("v2"))
 	template := strings.Replace(starved, "port_value: 80", `port_value: "${PORT}"`, 1)
+	openLabel := strings.Replace(starved, "v2", `"${VERSION}"`, 1)
+	openHosts := strings.Replace(hosts, "v1", `"${VERSION}"`, 1)
 	requesting := staticProxy("", cartCluster(), requestingListener())
 	routes := "resources:\n" + cartRoutes("main", "v2")
 
 	for name, tt := range map[string]struct {
-		files   project
+		files   fileSet
 		paths   string
 		emptyIn string // the file in which an empty subset is reported
 		leftOut string
 	}{
-		"equal proxy":     {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved}, ".", "edge.yaml", ""},
-		"equal neighbour": {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved}, "eds.yaml", "", "edge.yaml"},
-		"differing proxy": {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": differing}, ".", "", "edge.yaml"},
-		"test proxy":      {project{"eds.yaml": hosts, "envoy.yaml": sound, "envoy-dev.yaml": starved}, ".", "", "envoy-dev.yaml"},
-		"labelled hosts":  {project{"mesh-eds.yaml": hosts, "mesh.yaml": sound, "edge.yaml": starved}, ".", "", "edge.yaml"},
-		"template":        {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml.tmpl": template}, ".", "", "edge.yaml.tmpl"},
-		"other folder":    {project{"eds.yaml": hosts, "envoy.yaml": sound, "demo/envoy.yaml": starved}, ".", "", ""},
-		"no cluster":      {project{"hosts/a.yaml": hosts, "proxy/b.yaml": starved}, ".", "", "proxy/b.yaml"},
-		"named cluster":   {project{"hosts/a.yaml": hosts, "proxy/b.yaml": starved}, "hosts proxy/b.yaml", "proxy/b.yaml", ""},
-		"two candidates":  {project{"east/a.yaml": hosts, "west/a.yaml": hosts, "proxy/b.yaml": starved}, "east west proxy/b.yaml", "", "proxy/b.yaml"},
-		"own hosts":       {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved, "edge-eds.yaml": hosts}, "eds.yaml", "", ""},
-		"own hosts above": {project{"demo/a.yaml": hosts, "envoy.yaml": starved, "eds/cart.yaml": hosts}, "demo", "", ""},
-		"hosts of a third": {
-			project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved, "mesh.yaml": sound, "mesh-eds.yaml": hosts}, "eds.yaml", "", "edge.yaml",
-		},
-		"requested routes": {project{"eds/cart.yaml": hosts, "envoy.yaml": requesting, "rds.yaml": routes}, ".", "rds.yaml", ""},
-		"two requesters":   {project{"eds/cart.yaml": hosts, "envoy.yaml": requesting, "edge.yaml": requesting, "rds.yaml": routes}, ".", "eds/cart.yaml", ""},
-		"no listener":      {project{"eds/cart.yaml": hosts, "cds.yaml": cartCluster(), "rds.yaml": routes}, ".", "eds/cart.yaml", ""},
-		"fixture":          {project{"eds.yaml": hosts, "envoy.yaml": sound, "testdata/a.yaml": strings.ReplaceAll(hosts, "v1", "v3")}, ".", "", ""},
+		"equal proxy":      {fileSet{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved}, ".", "edge.yaml", ""},
+		"equal neighbour":  {fileSet{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved}, "eds.yaml", "eds.yaml", ""},
+		"differing proxy":  {fileSet{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": differing}, ".", "edge.yaml", ""},
+		"last resort":      {fileSet{"mesh-eds.yaml": hosts, "mesh.yaml": sound, "edge.yaml": starved}, ".", "edge.yaml", ""},
+		"template":         {fileSet{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml.tmpl": template}, ".", "eds.yaml", ""},
+		"unusable":         {fileSet{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml.tmpl": openLabel}, "eds.yaml", "", "edge.yaml.tmpl"},
+		"other folders":    {fileSet{"hosts/a.yaml": hosts, "proxy/b.yaml": starved}, ".", "proxy/b.yaml", ""},
+		"own hosts":        {fileSet{"a/eds.yaml": hosts, "a/envoy.yaml": sound, "b/envoy.yaml": starved, "b/eds.yaml": hosts}, "a", "", ""},
+		"own hosts hidden": {fileSet{"a/eds.yaml": hosts, "a/envoy.yaml": sound, "b/envoy.yaml": starved, "b/eds.yaml.tmpl": openHosts}, ".", "", ""},
+		"requested routes": {fileSet{"eds/cart.yaml": hosts, "envoy.yaml": requesting, "rds.yaml": routes}, ".", "rds.yaml", ""},
+		"two requesters":   {fileSet{"eds/cart.yaml": hosts, "envoy.yaml": requesting, "edge.yaml": requesting, "rds.yaml": routes}, ".", "rds.yaml", ""},
+		"no listener":      {fileSet{"eds/cart.yaml": hosts, "cds.yaml": cartCluster(), "rds.yaml": routes}, ".", "eds/cart.yaml", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -63,7 +58,7 @@ func TestProxiesGetHostsOrAreNamed(t *testing.T) {
 				}
 			}
 			if !slices.Equal(emptyIn, strings.Fields(tt.emptyIn)) || !slices.Equal(leftOut, strings.Fields(tt.leftOut)) {
-				t.Errorf("got %v and the notes %q, want a warning in %q and a note on %q", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.leftOut)
+				t.Errorf("got %v and the notes %q, want a finding in %q and a note on %q", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.leftOut)
 			}
 		})
 	}
@@ -73,7 +68,7 @@ func TestProxiesGetHostsOrAreNamed(t *testing.T) {
 func TestUnrequestedRoutesKeepTheirPanicWarning(t *testing.T) {
 	t.Chdir(t.TempDir())
 	down := "192.0.2.2, port_value: 80}}}, health_status: UNHEALTHY, metadata: {filter_metadata: {envoy.lb: {version: v2}}}"
-	project{
+	fileSet{
 		"cds.yaml": cartCluster(), "lds.yaml": cartListener("v1"), "rds.yaml": "resources:\n" + cartRoutes("other", "v2"),
 		"eds/cart.yaml": strings.Replace(cartHosts(), "192.0.2.2, port_value: 80}}}", down, 1),
 	}.write(t)
@@ -106,7 +101,7 @@ func TestTemplateDoesNotAskForItsStaticCluster(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			project{"hosts/a.yaml": cartHosts(), "proxy/envoy.yaml": head + tt.clusters}.write(t)
+			fileSet{"hosts/a.yaml": cartHosts(), "proxy/envoy.yaml": head + tt.clusters}.write(t)
 
 			notes := validatePath(t, ".").Notes
 			isNamed := slices.ContainsFunc(notes, func(n diag.Note) bool { return strings.Contains(n.Text, `may use "cart"`) })

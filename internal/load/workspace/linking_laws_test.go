@@ -57,10 +57,10 @@ func staticProxy(sources, cluster, listener string) string {
 }
 
 // randomParts returns the files of one proxy under their usual names. Its route selects a version.
-func randomParts(r *rand.Rand, version string) project {
+func randomParts(r *rand.Rand, version string) fileSet {
 	routes := "resources:\n" + cartRoutes("main", version)
 	withSpare := routes + cartRoutes("old", "v9")
-	layouts := []project{
+	layouts := []fileSet{
 		{"cds.yaml": cartCluster(), "lds.yaml": cartListener(version)},
 		{"cds.yaml": cartCluster(), "rds.yaml": routes},
 		{"cds.yaml": cartCluster(), "lds.yaml": requestingListener(), "rds.yaml": routes},
@@ -75,13 +75,13 @@ func randomParts(r *rand.Rand, version string) project {
 }
 
 // answerFor writes the files of a project under other names, and names them all. The answer has their original names.
-func answerFor(t *testing.T, p project, rename func(string) string) []string {
+func answerFor(t *testing.T, p fileSet, rename func(string) string) []string {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	var paths, originals []string
 	for _, name := range slices.Sorted(maps.Keys(p)) {
 		renamed := rename(name)
-		project{renamed: p[name]}.write(t)
+		fileSet{renamed: p[name]}.write(t)
 		paths, originals = append(paths, renamed), append(originals, renamed+" ", name+" ")
 	}
 
@@ -123,8 +123,8 @@ func TestNamesOfNamedFilesChangeNoAnswer(t *testing.T) {
 	}
 }
 
-// randomRepository returns one or two proxies, and assignments in eds/. It has none of the layouts that the manual lists as limits.
-func randomRepository(r *rand.Rand) project {
+// randomRepository returns one or two proxies, and assignments in eds/.
+func randomRepository(r *rand.Rand) fileSet {
 	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
 	p := randomParts(r, pick("v1", "v1", "v2"))
 	p[path.Join("eds", pick("cart.yaml", "endpoints.yaml", "north.yaml"))] = cartHosts()
@@ -145,33 +145,101 @@ func randomRepository(r *rand.Rand) project {
 	return p
 }
 
-func TestRepositoryHasTheFindingsOfItsAssignments(t *testing.T) {
-	isEmptySubset := func(f diag.Finding) bool { return f.Rule == "destination-without-hosts" }
-	isAmbiguous := func(f diag.Finding) bool { return f.Rule == "cluster-ambiguous" }
-	namesProxy := func(n diag.Note) bool { return strings.Contains(n.Text, "left out") }
+func TestFileHasTheFindingsOfItsProject(t *testing.T) {
+	isEmptySubset := func(f diag.Finding) bool { return f.Rule == "destination-without-hosts" && f.Severity == diag.Error }
 
-	var found, skipped int
-	for seed := range uint64(150) {
+	const seeds = 100
+	failed := 0
+	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			p := randomRepository(rand.New(rand.NewPCG(seed, 0)))
 			p.write(t)
-			if !slices.ContainsFunc(validatePath(t, "eds").Findings, isEmptySubset) {
-				return
+
+			whole, isFoundAlone := validatePath(t, "."), false
+			for name := range p {
+				if strings.HasSuffix(name, ".tmpl") { // named, it gets a notice
+					continue
+				}
+				alone := validatePath(t, name)
+				isFoundAlone = isFoundAlone || strings.HasPrefix(name, "eds/") && slices.ContainsFunc(alone.Findings, isEmptySubset)
+				if diff := cmp.Diff(listFindings(whole, name), listFindings(alone, name)); diff != "" {
+					t.Errorf("%s (-project +alone):\n%s\nthe files are %q", name, diff, p)
+				}
 			}
 
-			switch whole := validatePath(t, "."); {
-			case slices.ContainsFunc(whole.Findings, isEmptySubset):
-				found++
-			case slices.ContainsFunc(whole.Notes, namesProxy), slices.ContainsFunc(whole.Findings, isAmbiguous):
-				skipped++
-			default:
-				t.Errorf("only eds/ has the empty subset; the files are %q", p)
+			if isFoundAlone != slices.ContainsFunc(whole.Findings, isEmptySubset) {
+				t.Errorf("an assignment alone has an empty subset: %t, unlike its project; the files are %q", isFoundAlone, p)
+			}
+			if isFoundAlone {
+				failed++
 			}
 		})
 	}
-	if found < 30 || skipped == 0 {
-		t.Errorf("%d empty subsets were found and %d skipped, so the repositories do not vary", found, skipped)
+	if failed < seeds/5 || failed > seeds*4/5 {
+		t.Errorf("%d of %d projects have an empty subset, so they do not vary", failed, seeds)
+	}
+}
+
+// randomEnvironments returns two or three proxies that repeat their names. The paths have numbered words such as w0.
+func randomEnvironments(r *rand.Rand) fileSet {
+	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
+	layout := pick("ENV/KIND.yaml", "KIND/ENV.yaml", "ENV-KIND.yaml", "w9/ENV/KIND/w8.yaml")
+	kinds := map[string]string{"envoy.yaml": "w3", "cds.yaml": "w4", "lds.yaml": "w5", "rds.yaml": "w6", "eds.yaml": "w7"}
+
+	p := fileSet{}
+	for i := range 2 + r.IntN(2) {
+		parts := randomParts(r, pick("v1", "v2"))
+		parts["eds.yaml"] = strings.ReplaceAll(cartHosts(), "v1", pick("v1", "v2"))
+		for _, name := range slices.Sorted(maps.Keys(parts)) {
+			if r.IntN(8) > 0 { // otherwise it has to share that of another
+				p[strings.NewReplacer("ENV", fmt.Sprint("w", i), "KIND", kinds[name]).Replace(layout)] = parts[name]
+			}
+		}
+	}
+	return p
+}
+
+func TestRenamingAProjectChangesNoAnswer(t *testing.T) {
+	answerFor := func(t *testing.T, p fileSet, words []string) (lines []string) {
+		t.Chdir(t.TempDir())
+		var pairs []string
+		for i, word := range words {
+			pairs = append(pairs, fmt.Sprint("w", i), word)
+		}
+		rename := strings.NewReplacer(pairs...).Replace
+		for name, text := range p {
+			fileSet{rename(name): text}.write(t)
+		}
+
+		for _, name := range slices.Sorted(maps.Keys(p)) {
+			for _, f := range validatePath(t, rename(name)).Findings {
+				if f.Rule == "destination-without-hosts" {
+					lines = append(lines, fmt.Sprint(name, " ", f.Severity))
+				}
+			}
+		}
+		return slices.Compact(slices.Sorted(slices.Values(lines)))
+	}
+
+	const seeds = 40
+	failed := 0
+	for seed := range uint64(seeds) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(seed, 0))
+			p := randomEnvironments(r)
+			want := answerFor(t, p, strings.Fields("prod staging dev envoy clusters listeners routes endpoints main envs"))
+			failed += min(len(want), 1)
+
+			words := strings.Fields("testdata examples base old heron otter eds cds overlays local")
+			r.Shuffle(len(words), func(i, j int) { words[i], words[j] = words[j], words[i] })
+			if diff := cmp.Diff(want, answerFor(t, p, words)); diff != "" {
+				t.Errorf("the words %q change the answer (-want +got):\n%s\nthe files are %q", words, diff, p)
+			}
+		})
+	}
+	if failed == 0 || failed == seeds {
+		t.Errorf("%d of %d projects have an empty subset, so they do not vary", failed, seeds)
 	}
 }
 
@@ -179,28 +247,26 @@ func TestRoutesOfOneEnvironmentDoNotBlameAnother(t *testing.T) {
 	v1, v2 := cartHosts(), strings.Replace(cartHosts(), "192.0.2.2, port_value: 80}}}", "192.0.2.2, port_value: 80}}}, metadata: {filter_metadata: {envoy.lb: {version: v2}}}", 1)
 	prod := "resources:\n" + cartRoutes("main", "v1")
 	staging := prod + cartRoute("v2")
-	folders := func(prodHosts, stagingHosts string) project {
-		return project{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/prod.yaml": prodHosts, "eds/staging.yaml": stagingHosts}
+	folders := func(prodHosts, stagingHosts string) fileSet {
+		return fileSet{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/prod.yaml": prodHosts, "eds/staging.yaml": stagingHosts}
 	}
-	unrelated := func(hosts string) project {
-		return project{"rds/a.yaml": prod, "rds/b.yaml": staging, "eds/north.yaml": hosts, "eds/south.yaml": v2}
+	unrelated := func(hosts string) fileSet {
+		return fileSet{"rds/a.yaml": prod, "rds/b.yaml": staging, "eds/north.yaml": hosts, "eds/south.yaml": v2}
 	}
 
 	for name, tt := range map[string]struct {
-		files   project
+		files   fileSet
 		paths   string
 		emptyIn string
-		isNoted bool
 	}{
-		"folders":         {folders(v1, v2), ".", "", false},
-		"own routes":      {folders(v1, v1), ".", "eds/staging.yaml", false},
-		"one folder":      {project{"routes-prod.yaml": prod, "routes-staging.yaml": staging, "eds-prod.yaml": v1, "eds-staging.yaml": v2}, ".", "", false},
-		"one label":       {project{"routes.yaml": prod, "routes-staging.yaml": staging, "eds.yaml": v1, "eds-staging.yaml": v2}, ".", "", false},
-		"unrelated names": {unrelated(v1), ".", "", true},
-		"common subset":   {unrelated(strings.ReplaceAll(v1, "v1", "v3")), ".", "eds/north.yaml", true},
-		"advice":          {folders(v1, v1), "eds/staging.yaml cds.yaml rds/staging.yaml", "eds/staging.yaml", false},
-		"one assignment":  {project{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/cart.yaml": v1}, ".", "eds/cart.yaml", false},
-		"one route table": {project{"rds.yaml": staging, "eds/north.yaml": v1, "eds/south.yaml": v2}, ".", "eds/north.yaml", false},
+		"folders":         {folders(v1, v2), ".", ""},
+		"own routes":      {folders(v1, v1), ".", "eds/staging.yaml"},
+		"one folder":      {fileSet{"routes-prod.yaml": prod, "routes-staging.yaml": staging, "eds-prod.yaml": v1, "eds-staging.yaml": v2}, ".", ""},
+		"one label":       {fileSet{"routes.yaml": prod, "routes-staging.yaml": staging, "eds.yaml": v1, "eds-staging.yaml": v2}, ".", ""},
+		"unrelated names": {unrelated(v1), ".", "eds/north.yaml"},
+		"advice":          {folders(v1, v1), "eds/staging.yaml cds.yaml rds/staging.yaml", "eds/staging.yaml"},
+		"one assignment":  {fileSet{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/cart.yaml": v1}, ".", "eds/cart.yaml"},
+		"one route table": {fileSet{"rds.yaml": staging, "eds/north.yaml": v1, "eds/south.yaml": v2}, ".", "eds/north.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -217,9 +283,8 @@ func TestRoutesOfOneEnvironmentDoNotBlameAnother(t *testing.T) {
 					emptyIn = append(emptyIn, f.File)
 				}
 			}
-			isNoted := slices.ContainsFunc(v.Notes, func(n diag.Note) bool { return strings.HasPrefix(n.Text, "some subsets of cart are not checked") })
-			if !slices.Equal(emptyIn, strings.Fields(tt.emptyIn)) || isNoted != tt.isNoted {
-				t.Errorf("got %v and the notes %q, want a finding in %q, and a note: %t", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.isNoted)
+			if !slices.Equal(emptyIn, strings.Fields(tt.emptyIn)) {
+				t.Errorf("got %v and the notes %q, want a finding in %q", summarize(v), v.Notes.Format(nil), tt.emptyIn)
 			}
 		})
 	}

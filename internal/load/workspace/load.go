@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/rendering"
@@ -63,12 +62,8 @@ type File struct {
 	isNeighbour bool
 	// hasStandIn is set for a template among the inputs if a neighbour with samples, which isStandIn, takes its place in linking.
 	hasStandIn, isStandIn bool
-	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
-	isCompared func(name string) bool
-	// lendsRoutes is set for a neighbour that is read only for the routes to a served cluster.
-	lendsRoutes bool
-	// lacksRoutes is set for a file with the assignment of such a cluster, if its folder has routes that could not be read.
-	lacksRoutes bool
+	// unnamed is set for a neighbour in a Change. It has the files that only such neighbours lead to.
+	unnamed map[string]bool
 	// mayBeMisshapen is set if it has a bare assignment, and a bootstrap beyond the reach of the search could load it.
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
@@ -244,64 +239,8 @@ func (w *Workspace) parseOpened(ctx context.Context, f *File) {
 // Load reads the inputs in parallel and links them to each other. The result is in the order of the inputs.
 func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 	files := w.readAll(ctx, inputs)
-	w.chooseClients(files, nil)
-	Link(files)
+	w.Link(files)
 	return files
-}
-
-// Link combines the saved pages of each proxy, and pairs the assignments of parsed files with their clusters. Load calls it.
-func Link(files []*File) {
-	markRoots(files)
-	tolerateEmptyLists(files)
-	linkRoots(files)
-}
-
-// markRoots decides which files stand for themselves. The others are Referenced.
-func markRoots(files []*File) {
-	preferOutputs(files)
-	for f := range referencedFiles(files) {
-		f.Referenced = true
-	}
-	handOverKeys(files)
-	combinePages(files)
-}
-
-func linkRoots(files []*File) {
-	var roots []*eds.File
-	for _, f := range files {
-		if !f.Referenced {
-			roots = append(roots, f.File)
-		}
-	}
-	set := inputsAmong(files).Link(roots...)
-	for _, f := range files {
-		f.Resources, f.Deployments = set.Resources(f.File), set
-		f.checkGRPCRouting()
-	}
-}
-
-// inputsAmong says how some files were chosen. A file that another references counts like that one, unless it is an input itself.
-func inputsAmong(files []*File) deployment.Inputs {
-	var named, given, neighbours []*File
-	for _, f := range files {
-		switch {
-		case f.isNeighbour:
-			neighbours = append(neighbours, f)
-		case f.Named, f.group != nil: // a build deploys its files together
-			named = append(named, f)
-		case !f.Skipped || f.Referenced:
-			given = append(given, f)
-		}
-	}
-
-	itself := func(name string) string { return name }
-	inputs := deployment.Inputs{Named: grouping.Set(withFollowed(named), itself), Neighbours: grouping.Set(withFollowed(neighbours), itself)}
-	for _, name := range withFollowed(slices.Concat(named, given)) {
-		delete(inputs.Neighbours, name)
-	}
-	inputs.Templates = grouping.Set(namesOf(slices.DeleteFunc(neighbours, func(f *File) bool { return !f.isStandIn })), itself)
-	inputs.Registries = registriesOf(files)
-	return inputs
 }
 
 // reference is a file that follows another, and its name for that one.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/read/skim"
@@ -63,16 +62,11 @@ type mountedKey struct {
 	workload objectName
 }
 
-type indexedKey struct {
-	k8s.StoredKey
-	label *deployment.FileLabel
-}
-
 // directoryIndex has the keys and volumes of the manifests in a directory.
 type directoryIndex struct {
 	volumes        map[objectName][]volume // by source
-	all, unmounted map[keyName][]*indexedKey
-	mounted        map[mountedKey][]*indexedKey
+	all, unmounted map[keyName][]*k8s.StoredKey
+	mounted        map[mountedKey][]*k8s.StoredKey
 }
 
 func (w *Workspace) indexOf(dir string) *directoryIndex {
@@ -92,8 +86,8 @@ func (w *Workspace) indexOf(dir string) *directoryIndex {
 
 func newDirectoryIndex(manifests []manifestSummary) *directoryIndex {
 	d := &directoryIndex{
-		volumes: map[objectName][]volume{}, mounted: map[mountedKey][]*indexedKey{},
-		all: map[keyName][]*indexedKey{}, unmounted: map[keyName][]*indexedKey{},
+		volumes: map[objectName][]volume{}, mounted: map[mountedKey][]*k8s.StoredKey{},
+		all: map[keyName][]*k8s.StoredKey{}, unmounted: map[keyName][]*k8s.StoredKey{},
 	}
 	for _, m := range manifests {
 		for _, v := range m.volumes {
@@ -104,14 +98,14 @@ func newDirectoryIndex(manifests []manifestSummary) *directoryIndex {
 
 	for _, m := range manifests {
 		for _, k := range m.keys {
-			d.addKey(&indexedKey{k, deployment.LabelOf(k.File)})
+			d.addKey(&k)
 		}
 	}
 	return d
 }
 
-func (d *directoryIndex) addKey(k *indexedKey) {
-	name := nameOfKey(k.StoredKey)
+func (d *directoryIndex) addKey(k *k8s.StoredKey) {
+	name := nameOfKey(*k)
 	d.all[name] = append(d.all[name], k)
 
 	workloads := d.workloadsMounting(k.Object)
@@ -137,7 +131,7 @@ func (d *directoryIndex) workloadsMounting(objects ...k8s.ID) (workloads []objec
 
 // candidates returns the keys of one name for a manifest. If workloads mount any of its objects, the keys that only other workloads
 // mount are left out. Mount paths would decide too much, because init containers and patches move files.
-func (d *directoryIndex) candidates(name keyName, from manifestSummary) []*indexedKey {
+func (d *directoryIndex) candidates(name keyName, from manifestSummary) []*k8s.StoredKey {
 	workloads := d.workloadsMounting(from.objects...)
 	if len(workloads) == 0 {
 		return d.all[name]
@@ -147,6 +141,6 @@ func (d *directoryIndex) candidates(name keyName, from manifestSummary) []*index
 	for _, workload := range workloads {
 		keys = append(keys, d.mounted[mountedKey{name, workload}]...)
 	}
-	slices.SortStableFunc(keys, func(a, b *indexedKey) int { return cmp.Compare(a.File, b.File) })
+	slices.SortStableFunc(keys, func(a, b *k8s.StoredKey) int { return cmp.Compare(a.File, b.File) })
 	return grouping.Distinct(keys)
 }

@@ -9,11 +9,10 @@ import (
 	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
-	"github.com/edsctl/edsctl/internal/read/skim"
 )
 
 // This file finds the keys of other manifests that a path in a manifest can mean.
@@ -103,12 +102,12 @@ func (w *Workspace) keysFor(from, name, namespace, resource string) (keys []k8s.
 		return nil
 	}
 
-	isForOthers := deployment.LabelOf(from).OtherDeployments(resource, stemOf(key.name))
 	for _, k := range w.indexOf(path.Dir(from)).candidates(key, w.summaryOf(from)) {
-		if !isForOthers(k.label) && !w.needsRenderer(k.File) {
-			keys = append(keys, k.StoredKey)
+		if !w.needsRenderer(k.File) {
+			keys = append(keys, *k)
 		}
 	}
+	keys = plan.Nearest(w.projects.Place(from), keys, func(k k8s.StoredKey) plan.Place { return w.projects.Place(k.File) })
 	if len(keys) > 0 && w.needsRenderer(from) {
 		return nil
 	}
@@ -160,22 +159,11 @@ func (w *Workspace) needsRenderer(name string) bool {
 	})
 }
 
-// mentionsKeyOf reports whether a manifest has the name of a key that one of some files offers to it, or offered before a Change.
-func (s *search) mentionsKeyOf(files []string, from string, text []byte) bool {
-	isMentionedIn := func(w *Workspace, file string) bool {
-		return slices.ContainsFunc(w.offeredKeys(file), func(k k8s.StoredKey) bool { return skim.ContainsAny(text, k.Name) && w.mayMean(from, k) })
-	}
-	return slices.ContainsFunc(files, func(file string) bool {
-		hadKey := s.previous != nil && isMentionedIn(s.previous, file)
-		return hadKey || isMentionedIn(s.Workspace, file)
-	})
-}
-
 // mayMean reports whether the workloads allow a path in a manifest to mean a key. It spares a search the other proxies of a directory.
 func (w *Workspace) mayMean(from string, key k8s.StoredKey) bool {
 	if len(w.config.PathMap) > 0 {
 		return true
 	}
 	candidates := w.indexOf(path.Dir(from)).candidates(nameOfKey(key), w.summaryOf(from))
-	return slices.ContainsFunc(candidates, func(k *indexedKey) bool { return k.Object == key.Object })
+	return slices.ContainsFunc(candidates, func(k *k8s.StoredKey) bool { return k.Object == key.Object })
 }

@@ -115,7 +115,9 @@ func (m Misshapen) mark(f *eds.File) {
 // FindUnusable returns the misshapen files among some inputs, and an entry for each file that cannot be parsed.
 func (w *Workspace) FindUnusable(ctx context.Context, inputs []*input.File) (misshapen Misshapen, unparsed []*eds.Resource) {
 	files := w.readAll(ctx, inputs)
-	w.linkWithNeighbours(ctx, files, forFindings)
+	l := &loading{Workspace: w, builds: &builds{}, inputs: files, use: forFindings}
+	l.seek(ctx)
+	l.link(ctx, nil)
 	return misshapenIn(files), unparsedIn(files)
 }
 

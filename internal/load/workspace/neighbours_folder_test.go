@@ -62,7 +62,7 @@ endpoints:
 )
 
 // randomServedProject returns a work tree in which no file references another, and the directory of its assignments.
-func randomServedProject(r *rand.Rand) (p project, dir string) {
+func randomServedProject(r *rand.Rand) (p fileSet, dir string) {
 	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
 	home := pick(".", "prod", "deploy/edge")
 	dir = path.Join(home, pick("eds", "endpoints", "xds/endpoints", "upstreams"))
@@ -72,7 +72,7 @@ func randomServedProject(r *rand.Rand) (p project, dir string) {
 	unweighted := strings.Replace(servedHosts, "  load_balancing_weight: 3\n", "", 1)
 	misspelt := strings.Replace(servedHosts, "NAME", "NAMEx", 1)
 	listeners := path.Join(home, pick("lds.yaml", "listeners/http.yaml"))
-	p = project{listeners: servedListener}
+	p = fileSet{listeners: servedListener}
 	if r.IntN(2) == 0 {
 		p[path.Join(home, "envoy.yaml")] = servedBootstrap
 	}
@@ -130,7 +130,7 @@ func TestDirectoryGetsTheAnswerOfItsFiles(t *testing.T) {
 
 			got, want := findingsAndShares(t, dir), findingsAndShares(t, files...)
 			if !slices.Equal(got, want) {
-				t.Errorf("%s has %q, but its files have %q; the project is %q", dir, got, want, p)
+				t.Errorf("%s has %q, but its files have %q; the fileSet is %q", dir, got, want, p)
 			}
 			all = append(all, got...)
 		})

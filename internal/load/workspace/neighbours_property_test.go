@@ -14,10 +14,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// project has the texts of a work tree by their names.
-type project map[string]string
+// fileSet has the texts of a work tree by their names.
+type fileSet map[string]string
 
-func (p project) write(t *testing.T) {
+func (p fileSet) write(t *testing.T) {
 	t.Helper()
 	for name, text := range p {
 		if err := os.MkdirAll(path.Dir(name), 0o700); err != nil {
@@ -48,9 +48,9 @@ func loadingBootstrap(name, file string) string {
 }
 
 // randomProject returns a work tree in which one to three bootstraps load each EDS file, and the names of those files.
-func randomProject(r *rand.Rand) (p project, edsFiles []string) {
+func randomProject(r *rand.Rand) (p fileSet, edsFiles []string) {
 	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
-	p = project{".gitignore": "scratch/\n"}
+	p = fileSet{".gitignore": "scratch/\n"}
 	for i := range 1 + r.IntN(3) {
 		dir := fmt.Sprintf(pick("web%d", "deploy/web%d", "deploy/web%d/xds", "data/a/b%d"), i)
 		file := path.Join(dir, pick("eds.yaml", "web.yaml"))
@@ -121,7 +121,7 @@ func TestOtherFilesChangeNoResult(t *testing.T) {
 			rejected += min(1, len(errorsIn(top, file)))
 			before := describeResult(validatePath(t, file))
 			stray := loadingBootstrap("stray", file)
-			project{
+			fileSet{
 				"scratch/old/envoy.yaml":       stray,
 				"vendor/nested/envoy.yaml":     stray,
 				"../envoy.yaml":                loadingBootstrap("stray", path.Join(path.Base(AbsPath(".")), file)),
@@ -137,5 +137,31 @@ func TestOtherFilesChangeNoResult(t *testing.T) {
 	}
 	if rejected == 0 || rejected == seeds {
 		t.Errorf("%d of %d files have errors, so the projects do not vary", rejected, seeds)
+	}
+}
+
+func TestIgnoredFilesKeepTheirLoaders(t *testing.T) {
+	for ignored, bootstrap := range map[string]string{"out": "out/envoy.yaml", "envoy.yaml": "envoy.yaml", "*": "out/envoy.yaml"} {
+		t.Run(ignored, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			gitInit(t, ".")
+			fileSet{".gitignore": ignored, bootstrap: loadingBootstrap("web", "out/eds.yaml"), "out/eds.yaml": assignmentsNamed("shop")}.write(t)
+			if got := errorsIn(validatePath(t, "out/eds.yaml"), "out/eds.yaml"); len(got) != 1 {
+				t.Errorf("got the errors %q, want one about the name", got)
+			}
+		})
+	}
+}
+
+func TestHiddenFilesAreNoPartners(t *testing.T) {
+	t.Chdir(t.TempDir())
+	gitInit(t, ".")
+	starved := staticProxy("", cartCluster(), cartListener("v2"))
+	fileSet{"eds.yaml": cartHosts(), ".old/envoy.yaml": starved, ".old/eds/cart.yaml": cartHosts()}.write(t)
+
+	for name, want := range map[string]int{"eds.yaml": 0, ".old/eds/cart.yaml": 1} {
+		if got := errorsIn(validatePath(t, name), name); len(got) != want {
+			t.Errorf("%s: got the errors %q, want %d", name, got, want)
+		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -17,48 +18,63 @@ type part struct {
 	rendering string    // the name of that input
 	group     *keyGroup // or one proxy of a Kustomize build
 	files     []*File
-	builds    *builds        // only the first has it
-	notes     diag.Notes     // about the proxies that were left out
-	mesh      Mesh           // of all parts; only the first has it
-	leftOut   *leftOutFinder // likewise
+	builds    *builds      // only the first has it
+	notes     diag.Notes   // about the proxies that were left out
+	mesh      Mesh         // of all parts; only the first has it
+	leftOut   leftOutFiles // likewise
+	variants  diag.Notes   // likewise
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
 // and a file for each sidecar that Config.Istio asks for.
 func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) ([]*part, error) {
+	l := w.startLoading(ctx, args, use)
+	l.seek(ctx)
+	l.link(ctx, nil)
+	return l.finish(ctx)
+}
+
+// partsLoading is the loading of the first part, with the others.
+type partsLoading struct {
+	loading
+	parts []*part
+	err   error
+}
+
+// startLoading reads the inputs.
+func (w *Workspace) startLoading(ctx context.Context, args []string, use purpose) *partsLoading {
 	inputs, err := w.findWithPages(ctx, args)
 	builds := w.findBuilds(ctx, args, inputs)
 	files := builds.readOthers(ctx, inputs)
-	direct := &part{builds: builds, mesh: w.translate(ctx, files, args)}
-	parts := []*part{direct}
+
+	mesh := w.translate(ctx, files, args)
+	l := &partsLoading{loading: loading{Workspace: w, args: args, use: use, builds: builds}, parts: []*part{{builds: builds, mesh: mesh}}, err: err}
 	for _, f := range files {
 		if f.Rendering != nil {
-			parts = append(parts, &part{rendering: f.Name, files: []*File{f}})
+			l.parts = append(l.parts, &part{rendering: f.Name, files: []*File{f}})
 		} else {
-			direct.files = append(direct.files, f)
+			l.inputs = append(l.inputs, f)
 		}
 	}
+	l.inputs = append(l.inputs, mesh.generatedFiles()...)
+	return l
+}
 
-	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
-	neighbours, seen := w.linkWithNeighbours(ctx, direct.files, use)
-	if w.config.Compared {
-		seen = w.config.Change.sightings()
+// finish checks the names that found no partner, and links the other parts.
+func (l *partsLoading) finish(ctx context.Context) ([]*part, error) {
+	direct := l.parts[0]
+	direct.files, direct.leftOut, direct.variants = l.inputs, l.leftOut(), l.variantNotes(l.inputs, l.neighbours)
+	l.checkNames(l.inputs, l.neighbours)
+	for _, p := range l.parts[1:] {
+		l.Link(p.files)
 	}
-	direct.leftOut = w.newLeftOutFinder(direct.files, neighbours, seen)
-	w.checkNames(direct.files, neighbours)
-	for _, p := range parts[1:] {
-		w.chooseClients(p.files, nil)
-		Link(p.files)
-	}
+	l.parts = append(l.parts, l.builds.parts()...)
 
-	parts = append(parts, builds.parts()...)
-	lenders := w.routeLenders(direct.files)
-	for _, p := range parts {
-		for _, f := range p.files {
-			f.Deployments.BorrowRoutes(lenders)
-		}
+	lenders := l.routeLenders(direct.files)
+	for _, p := range l.parts {
+		l.lendRoutes(ctx, slices.DeleteFunc(slices.Clone(p.files), func(f *File) bool { return f.hasStandIn }), lenders)
 	}
-	return parts, err
+	return l.parts, l.err
 }
 
 // routeLenders returns the proxies whose routes lead to the clusters of some files, but are not in them.
@@ -66,7 +82,7 @@ func (w *Workspace) routeLenders(files []*File) func() []*deployment.Deployment 
 	var running []*deployment.Deployment
 	for _, f := range files {
 		if whole := w.config.WholeProxy(f.Name); whole != nil {
-			running = append(running, deployment.Link(whole).Deployments...)
+			running = append(running, plan.Alone(whole).Deployments...)
 		}
 	}
 	return func() []*deployment.Deployment { return append(w.ClusterDeployments(), running...) }
@@ -91,7 +107,7 @@ func (w *Workspace) inventoryOfOthers(parts []*part) (*Inventory, error) {
 	if len(parts) == 1 {
 		return w.newInventory(parts[0])
 	}
-	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}, leftOut: parts[0].leftOut}
+	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}, leftOut: parts[0].leftOut, Variants: parts[0].variants}
 	var errs []error
 	for _, p := range parts {
 		inv, err := w.newInventory(p)

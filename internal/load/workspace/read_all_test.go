@@ -44,7 +44,7 @@ func TestNeighboursLoadOnlyRelatedAssignments(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, f := range openWith(t, Config{}).Neighbours(t.Context(), testsite.EDSFile(3)).Files {
+	for _, f := range openWith(t, Config{}).Around(t.Context(), []string{testsite.EDSFile(3)}).Files {
 		for _, r := range f.Resources {
 			if !f.Referenced && r.Kind() == eds.KindAssignment {
 				got = append(got, r.Name)

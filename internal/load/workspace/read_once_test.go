@@ -7,7 +7,7 @@ import (
 func TestSidesShareOnlyResultsWithoutResources(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const loop = "{{ range .a }}\nstatic_resources: {}\n{{ end }}"
-	project{"same.yaml.tpl": loop, "edited.yaml.tpl": loop, "eds.yaml": "{" + chainHosts + "}"}.write(t)
+	fileSet{"same.yaml.tpl": loop, "edited.yaml.tpl": loop, "eds.yaml": "{" + chainHosts + "}"}.write(t)
 	config := Config{ParsedOnce: &ParsedOnce{IsUnchanged: func(name string) bool { return name != "edited.yaml.tpl" }}, Compared: true}
 	load := func() map[string]*File {
 		inv, err := openWith(t, config).Inventory(t.Context(), []string{"."})
@@ -21,7 +21,7 @@ func TestSidesShareOnlyResultsWithoutResources(t *testing.T) {
 		return files
 	}
 	before := load()
-	project{"edited.yaml.tpl": loop + "\n"}.write(t)
+	fileSet{"edited.yaml.tpl": loop + "\n"}.write(t)
 	after := load()
 	for name, want := range map[string]bool{"same.yaml.tpl": true, "edited.yaml.tpl": false, "eds.yaml": false} {
 		if got := &before[name].Data[0] == &after[name].Data[0]; got != want || before[name].File == after[name].File {

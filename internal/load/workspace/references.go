@@ -12,7 +12,6 @@ import (
 	"syscall"
 
 	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/input"
 )
@@ -21,8 +20,8 @@ import (
 type PathMapping struct{ From, To string }
 
 // ReadReferenced reads a file that the configuration in another file references, and returns the path at which it was found.
-// Unless Config.PathMap translates the path, it tries the path itself and its endings in and near the directory of that other
-// file, and last the top of the work tree.
+// Unless Config.PathMap translates the path, it tries the whole path, and then its longest ending in the nearest directory at or
+// above that other file.
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	if w.keys != nil {
 		if found, text, isKnown, err := w.keys.readReferenced(name); isKnown {
@@ -32,20 +31,21 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 
 	name, candidates := w.placesOf(from, name)
 	missing := fs.ErrNotExist
+	var passed []string
 	for place := range candidates {
-		if w.focus.omits(place, nil) {
-			return place, nil, errOtherAssignment
-		}
 		candidate := w.focus.spell(place)
+		if w.focus.omits(candidate) {
+			return candidate, nil, errOtherAssignment
+		}
+
 		data, err := w.readRegular(candidate)
 		switch {
-		case w.focus.omits(candidate, data):
-			return candidate, nil, errOtherAssignment
 		case errors.Is(err, fs.ErrNotExist):
-			w.focus.recordMissing(candidate)
-		case w.isClaimed(from, name, place, data):
-		case err == nil && w.confine(from, candidate, data) != nil:
+			passed = append(passed, candidate)
+		case err == nil && w.confine(from, candidate, data) != nil && !w.isPlaced(candidate):
 			missing = errOutside
+		case w.config.Change.hasLostFile(passed, candidate):
+			return name, nil, missing
 		default:
 			return candidate, data, err
 		}
@@ -53,83 +53,51 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	return name, nil, missing
 }
 
-// placesOf returns a referenced path after Config.PathMap, and the places at which to look for it. Where edsctl runs says nothing
-// about a bootstrap that a search has found, so its relative paths are not tried there, nor its bare file names at the top.
+// isPlaced reports whether the user has named a file to take the place of another.
+func (w *Workspace) isPlaced(name string) bool { return slices.Contains(w.config.Place.Without, name) }
+
+// placesOf returns a referenced path after Config.PathMap, and the places at which to look for it.
 func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 	if mapped, ok := w.mapPath(name); ok {
 		return mapped, slices.Values([]string{mapped})
 	}
-	isSearch := w.focus != nil
-	candidates := candidatePaths(from, name)
+
+	clean := path.Clean(filepath.ToSlash(name))
 	switch {
-	case len(candidates) == 1:
-		return name, slices.Values(candidates)
-	case isSearch && !path.IsAbs(name):
-		candidates = slices.Delete(candidates, 1, 2)
-	case !isSearch && w.config.Root != "":
-		return name, slices.Values(w.withinRoot(from, name, candidates))
+	case from == input.Stdin || rendering.IsName(from):
+		return name, slices.Values([]string{clean})
+	case strings.HasPrefix(clean, "../"): // explicitly somewhere else, so a file of the same name nearby is not it
+		return name, slices.Values([]string{path.Join(path.Dir(from), clean), clean})
 	}
+
 	return name, func(yield func(string) bool) {
-		if !yield(candidates[0]) { // the others take system calls
+		isAbsolute := filepath.IsAbs(name) || path.IsAbs(clean)
+		comesFirst := w.config.Root == "" || w.isBelow(w.config.Root, clean)
+		if isAbsolute && comesFirst && !yield(clean) {
 			return
 		}
-		others := slices.Concat(w.inEnclosing(from, name), candidates[1:], aboveRoleDirectories(from, name))
-		if project := w.scope.Project(); !isSearch && filepath.IsLocal(name) && w.isBelow(project, from) {
-			others = append(others, path.Join(project, name)) // so that a subdirectory gives the same result as the top
+		dirs := w.directoriesAbove.get(path.Dir(from), func() []string { return w.projects.DirectoriesAbove(from) })
+		for _, dir := range dirs {
+			if !isAbsolute && !yield(path.Join(dir, clean)) {
+				return
+			}
 		}
-		slices.Values(others)(yield)
+		for _, dir := range dirs {
+			for _, place := range suffixesIn(dir, clean) {
+				if !yield(place) {
+					return
+				}
+			}
+		}
+		if isAbsolute && !comesFirst {
+			yield(clean)
+		}
 	}
 }
 
 // isBelow reports whether a name is a directory or lies in it.
 func (w *Workspace) isBelow(dir, name string) bool {
 	return checkout.Contains(w.scope.Abs(dir), w.scope.Abs(name))
-}
-
-// inEnclosing returns the places of a path such as data/eds.yaml in the directories above the referencing file, nearest first, up
-// to the top of its work tree. That keeps a second checkout or a subproject to its own files.
-func (w *Workspace) inEnclosing(from, name string) (paths []string) {
-	if !filepath.IsLocal(name) || path.Clean(name) == path.Base(name) {
-		return nil
-	}
-
-	project := w.scope.Abs(w.scope.Project())
-	isEnclosed := func(dir string) bool {
-		switch {
-		case dir == filepath.Dir(dir):
-			return false
-		case checkout.Contains(w.scope.WorkTree(from), w.scope.RealPath(dir)):
-			return true
-		case dir == project:
-			return false
-		}
-		isInRoot := w.config.Root != "" && w.isBelow(w.config.Root, dir)
-		return isInRoot || checkout.Contains(project, dir)
-	}
-
-	for dir := path.Join(path.Dir(from), ".."); isEnclosed(w.scope.Abs(dir)); dir = path.Join(dir, "..") {
-		paths = append(paths, path.Join(dir, name))
-	}
-	return paths
-}
-
-// aboveRoleDirectories lists the suffixes of a path above a folder such as bootstrap/ that holds the referencing file.
-func aboveRoleDirectories(from, name string) (paths []string) {
-	if clean := path.Clean(filepath.ToSlash(name)); !strings.HasPrefix(clean, "../") {
-		for _, dir := range roleParents(path.Dir(from)) {
-			paths = append(paths, suffixesIn(dir, clean)...)
-		}
-	}
-	return paths
-}
-
-// roleParents returns the directories above one, nearest first, for as long as the one below only sorts a deployment's files.
-func roleParents(dir string) (parents []string) {
-	for absolute := AbsPath(dir); deployment.IsRoleDirectory(filepath.Base(absolute)); absolute = filepath.Dir(absolute) {
-		dir = path.Join(dir, "..")
-		parents = append(parents, dir)
-	}
-	return parents
 }
 
 // suffixesIn joins a directory with each suffix of a clean path, longest first.
@@ -150,46 +118,6 @@ func (w *Workspace) mapPath(name string) (string, bool) {
 		}
 	}
 	return "", false
-}
-
-// candidatePaths lists the path as written and its suffixes beside the referencing file, longest first, so that
-// /etc/a/eds.yaml is a/eds.yaml rather than eds.yaml. A relative path as written comes second.
-func candidatePaths(from, name string) []string {
-	clean := path.Clean(filepath.ToSlash(name))
-	paths := []string{clean}
-	if from == input.Stdin || rendering.IsName(from) {
-		return paths
-	}
-	if strings.HasPrefix(clean, "../") { // explicitly somewhere else, so a file of the same name nearby is not it
-		return []string{path.Join(path.Dir(from), clean), clean}
-	}
-	paths = append(paths, suffixesIn(path.Dir(from), clean)...)
-	for _, dir := range []string{"config", "configs", "conf", "xds"} { // commonly mounted under another name
-		paths = append(paths, path.Join(path.Dir(from), dir, path.Base(clean)))
-	}
-	if !path.IsAbs(clean) { // ./eds.yaml in prod/envoy.yaml means prod/eds.yaml, wherever edsctl runs
-		paths[0], paths[1] = paths[1], paths[0]
-	}
-	return paths
-}
-
-// withinRoot puts the candidates inside Config.Root first, and adds the path's suffixes in each directory from that of the
-// referencing file up to it.
-func (w *Workspace) withinRoot(from, name string, candidates []string) []string {
-	var own, others []string
-	for _, candidate := range candidates {
-		if w.isBelow(w.config.Root, candidate) && (path.IsAbs(name) || candidate != path.Clean(name)) {
-			own = append(own, candidate)
-		} else {
-			others = append(others, candidate)
-		}
-	}
-	for suffix, more := strings.TrimPrefix(path.Clean(filepath.ToSlash(name)), "/"), !strings.HasPrefix(name, "../"); more; _, suffix, more = strings.Cut(suffix, "/") {
-		for dir := path.Dir(from); w.isBelow(w.config.Root, dir) && !w.isBelow(dir, path.Join(dir, "..")); dir = path.Join(dir, "..") {
-			own = append(own, path.Join(dir, suffix))
-		}
-	}
-	return append(own, others...)
 }
 
 // AbsPath returns the spelling of a path by which two paths are compared.

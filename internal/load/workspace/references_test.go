@@ -20,8 +20,8 @@ func TestWhereReferencedFilesAreFound(t *testing.T) {
 		{name: "parent directory", path: "../eds.yaml", files: []string{"new/eds.yaml", "new/prod/eds.yaml"}, want: "new/eds.yaml"},
 		{name: "no namesake for a parent directory", path: "../edsctl-test.yaml", files: []string{"new/prod/edsctl-test.yaml"}},
 		{name: "longest suffix", path: mounted, files: []string{"new/prod/eds.yaml", "new/prod/edsctl-test/eds.yaml"}, want: "new/prod/edsctl-test/eds.yaml"},
-		{name: "mounted directory", path: mounted, files: []string{"new/prod/xds/eds.yaml"}, want: "new/prod/xds/eds.yaml"},
-		{name: "not above the bootstrap", path: mounted, files: []string{"new/eds.yaml"}},
+		{name: "not in another directory", path: mounted, files: []string{"new/prod/xds/eds.yaml"}},
+		{name: "nearest above the bootstrap", path: mounted, files: []string{"new/eds.yaml", "edsctl-test/eds.yaml"}, want: "new/eds.yaml"},
 		{name: "up to the root", path: mounted, files: []string{"new/eds.yaml"}, config: Config{Root: "new"}, want: "new/eds.yaml"},
 		{name: "not above the root", path: mounted, files: []string{"eds.yaml"}, config: Config{Root: "new"}},
 		{name: "the root first", path: "data/eds.yaml", files: []string{"data/eds.yaml", "new/data/eds.yaml"}, config: Config{Root: "new"}, want: "new/data/eds.yaml"},
@@ -60,7 +60,7 @@ func TestNeighboursSupplyTheCluster(t *testing.T) {
 	t.Parallel()
 	dir := writeTree(t, append(fileBased(), "xds/unrelated.yaml", proxyWith("name: a", "192.0.2.1", "80"), "xds/notes.yaml", "see: web.yaml")...)
 	name, ws := dir+"/xds/web.yaml", openWith(t, Config{})
-	neighbours := ws.Neighbours(t.Context(), name).Files
+	neighbours := ws.Around(t.Context(), []string{name}).Files
 	var names []string
 	for _, f := range neighbours {
 		names = append(names, strings.TrimPrefix(f.Name, dir))
@@ -98,7 +98,7 @@ func TestNeighboursSupplyTheBootstrap(t *testing.T) {
 	t.Parallel()
 	dir := writeTree(t, append(fileBased()[:2], "xds/cds.yaml", response("{"+clusterType+", name: web, load_assignment: {cluster_name: web}}"))...)
 	name, ws := dir+"/xds/cds.yaml", openWith(t, Config{})
-	with := ws.WithClustersFor(name, UsesIn(ws.Neighbours(t.Context(), name).Files))
+	with := ws.WithClustersFor(name, UsesIn(ws.Around(t.Context(), []string{name}).Files))
 	if got, err := with.Assignments(t.Context(), []string{name}); err != nil || len(got) != 1 || got[0].Bootstrap == nil {
 		t.Errorf("got %+v, %v", got, err)
 	}

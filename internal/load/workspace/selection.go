@@ -13,26 +13,33 @@ import (
 
 // selection is the part of some linked deployments that the user's paths name. Only that part is reported.
 type selection struct {
-	holders   map[string]*File       // the input that reports a file's resources, by the absolute path of the file
-	replaced  map[*File]bool         // the inputs that only a neighbour loads
-	outside   map[string]bool        // the names of the files that are not reported
-	resources map[*eds.Resource]bool // those whose cluster or bootstrap is in such a file
-	broken    map[*eds.Cluster]bool  // for each cluster in such a file, whether a client rejects it on its own
-	served    []*eds.Resource        // an assignment for each sound cluster in such a file that asks a server for it
-	responses validate.Responses     // with the CDS files that those clusters are in
+	holders   map[string]*File         // the input that reports a file's resources, by the absolute path of the file
+	proxies   map[*eds.Bootstrap]*File // the input that has each bootstrap
+	replaced  map[*File]bool           // the inputs that only a neighbour loads
+	outside   map[string]bool          // the names of the files that are not reported
+	resources map[*eds.Resource]bool   // those whose cluster or bootstrap is in such a file
+	broken    map[*eds.Cluster]bool    // for each cluster in such a file, whether a client rejects it on its own
+	served    []*eds.Resource          // an assignment for each sound cluster in such a file that asks a server for it
+	responses validate.Responses       // with the CDS files that those clusters are in
 	misshapen Misshapen
 }
 
 // newSelection selects the subjects among some unlinked inputs, and the files that they reference.
 func newSelection(files, subjects, neighbours []*File) *selection {
 	s := &selection{
-		holders: map[string]*File{}, replaced: map[*File]bool{}, outside: map[string]bool{},
+		holders: map[string]*File{}, proxies: map[*eds.Bootstrap]*File{}, replaced: map[*File]bool{}, outside: unselectedAmong(files, neighbours),
 		resources: map[*eds.Resource]bool{}, broken: map[*eds.Cluster]bool{}, misshapen: misshapenIn(neighbours),
 	}
 
 	byInput := referencedFiles(files)
 	byAny := referencedFiles(slices.Concat(files, neighbours))
 	for _, f := range subjects {
+		for _, b := range f.Bootstraps() {
+			s.proxies[b] = f
+		}
+		if len(f.Bootstraps()) > 0 && len(f.Embedded) == 0 { // other bootstraps may load the same files
+			continue
+		}
 		if byInput[f] != nil && byAny[f] != nil {
 			s.holders[AbsPath(f.Name)] = byInput[f].file
 			continue
@@ -47,14 +54,6 @@ func newSelection(files, subjects, neighbours []*File) *selection {
 		}
 	}
 
-	for _, f := range neighbours {
-		for _, name := range withFollowed([]*File{f}) {
-			s.outside[name] = true
-		}
-	}
-	for _, name := range withFollowed(files) {
-		delete(s.outside, name)
-	}
 	for _, f := range files {
 		f.alone = new(*f.File)
 	}
@@ -102,7 +101,7 @@ func (s *selection) distribute(files, neighbours []*File, subject string) {
 	}
 
 	s.served = slices.DeleteFunc(s.served, func(r *eds.Resource) bool { return subject != "" && !r.HasName(subject) })
-	s.noteServed(files, neighbours)
+	s.noteServed(files)
 }
 
 // hasOnlyOthers reports whether there are resources, but the one that the user has named is not among them.
@@ -121,14 +120,16 @@ func (s *selection) moveFrom(neighbour *File) {
 
 	for _, r := range neighbour.Resources {
 		holder := holders[r.File]
-		if holder == nil && r.NamedBy != nil { // only the bootstrap's directory or a name leads from the cluster to the assignment
-			holder = s.holders[AbsPath(r.NamedBy.File)]
+		if holder == nil && r.NamedBy != nil && !neighbour.Deployments.IsSpare(r) { // only its cluster may be selected
+			holder = cmp.Or(s.proxies[r.Bootstrap], s.holders[AbsPath(r.NamedBy.File)])
 		}
 		if holder == nil {
 			continue
 		}
 
-		holders[r.File] = holder
+		if r.File != neighbour.Name {
+			holders[r.File] = holder
+		}
 		r.Followed = r.File != holder.Name
 		s.resources[r] = true
 		holder.Resources = append(holder.Resources, r)

@@ -53,53 +53,35 @@ func ClustersNote(files []string) string {
 	return "the clusters are taken from " + phrase.Names(grouping.Distinct(files))
 }
 
-// routesClause continues a note about clusters, if some neighbours were read for their routes.
-func routesClause(neighbours []*File) string {
-	lenders := slices.DeleteFunc(slices.Clone(neighbours), func(f *File) bool { return !f.lendsRoutes })
-	if len(lenders) == 0 {
-		return ""
+// clusterNote names the files with the clusters of some assignments, and those among some others that have their routes.
+func clusterNote(assignments []*eds.Resource, set *deployment.Set, others map[string]bool) diag.Note {
+	var clusters, routes []string
+	for _, r := range assignments {
+		ownClusters, ownRoutes := set.Of(r).PartnersOf(r)
+		clusters, routes = append(clusters, ownClusters...), append(routes, ownRoutes...)
 	}
-	return "; the routes are taken from " + phrase.Names(namesOf(lenders))
+
+	note := diag.Note{Code: codeContext, File: assignments[0].File, Text: ContextNote(assignments[0])}
+	if len(clusters) > 1 {
+		note.File, note.Text = "", ClustersNote(clusters)
+	}
+
+	hasCluster := grouping.Set(clusters, func(name string) string { return name })
+	routes = slices.DeleteFunc(grouping.Distinct(routes), func(name string) bool { return !others[name] || hasCluster[name] })
+	if len(routes) > 0 && !readsPath(assignments[0]) {
+		note.Text += "; the routes are taken from " + phrase.Names(routes)
+	}
+	return note
 }
 
 // noteServed names the files of all served clusters in one note, because a directory can have thousands.
-func (s *selection) noteServed(files, neighbours []*File) {
+func (s *selection) noteServed(files []*File) {
 	if len(s.served) == 0 {
 		return
 	}
-
-	sources := grouping.Map(s.served, func(r *eds.Resource) string { return r.Cluster.File })
-	for _, r := range ResourcesOf(neighbours) {
-		if files[0].Deployments.SharesAssignment(r) {
-			sources = append(sources, r.File)
-		}
-	}
-
-	first := s.served[0]
-	note := diag.Note{Code: codeContext, File: first.File, Text: ContextNote(first)}
-	if len(sources) > 1 {
-		note.File = ""
-		note.Text = ClustersNote(sources)
-	}
-	note.Text += routesClause(neighbours)
-
-	holder := files[slices.IndexFunc(files, func(f *File) bool { return slices.Contains(f.Resources, first) })]
-	holder.notes = append(holder.notes, note)
+	holder := files[slices.IndexFunc(files, func(f *File) bool { return slices.Contains(f.Resources, s.served[0]) })]
+	holder.notes = append(holder.notes, clusterNote(s.served, holder.Deployments, s.outside))
 }
-
-// excuseRivals removes the problem that the neighbours of a file disagree about its clusters, and reports whether it had any. That is
-// no fault of a directory, which several proxies may share.
-func (f *File) excuseRivals() (hadRivals bool) {
-	for _, r := range f.Resources {
-		if i := slices.IndexFunc(r.Problems, isAmbiguity); i >= 0 {
-			hadRivals = true
-			r.Problems = slices.Delete(r.Problems, i, i+1)
-		}
-	}
-	return hadRivals
-}
-
-func isAmbiguity(p diag.Problem) bool { return p.Rule == "cluster-ambiguous" }
 
 // isServed reports whether the cluster of an assignment is in a file that is not reported, and asks a server for it.
 func (s *selection) isServed(r *eds.Resource) bool {

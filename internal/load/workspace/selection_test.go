@@ -28,7 +28,8 @@ func findingsIn(t *testing.T, path, file string) []string {
 func listFindings(v *Validation, file string) (list []string) {
 	for _, f := range v.Findings {
 		standsForRoute := f.Rule == "destination-without-hosts" && f.Path.String() == "endpoints" // the directory has it at the route
-		if AbsPath(f.File) == AbsPath(file) && !standsForRoute {
+		isGuess := f.Rule == "assignment-unused"                                                  // a named file finds the cluster of a misspelt name only by its own name
+		if AbsPath(f.File) == AbsPath(file) && !standsForRoute && !isGuess {
 			list = append(list, fmt.Sprint(f.Span.Start, " ", f.Severity, " ", f.Rule, " ", f.Clients[diag.Envoy].Effect))
 		}
 	}
@@ -155,6 +156,7 @@ func TestMistakesThatOnlyNeighboursShow(t *testing.T) {
 			}
 			dir := writeTree(t, "envoy.yaml", chainBootstrap, "xds/cds.yaml", tt.cds, "xds/eds/web.yaml", response("{"+chainEDS+"}"),
 				"xds/lds.yaml", response("{"+chainLDS+"}"), "xds/rds.yaml", response("{"+chainRDS+"}"), tt.file, tt.text)
+			gitInit(t, dir)
 			compareAlone(t, dir)
 			file := dir + "/" + tt.file
 			if got := strings.Join(findingsIn(t, file, file), "\n"); !strings.Contains(got, tt.rule) {

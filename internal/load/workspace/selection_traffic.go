@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -19,10 +20,14 @@ func selectForTraffic(files []*File, needsSubsets bool) {
 		return
 	}
 
+	// Of several versions that are paired with an assignment, the user means the one that they have named.
+	named := grouping.Set(withFollowed(slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !f.Named })), func(name string) string { return name })
+	files[0].Deployments.PreferRoutesIn(named)
+
 	var contents []*eds.File
 	for _, f := range files {
 		if !f.Referenced {
-			f.File = f.simulatedContent(needsSubsets)
+			f.File = f.simulatedContent(named, needsSubsets)
 			contents = append(contents, f.File)
 		}
 	}
@@ -33,7 +38,7 @@ func selectForTraffic(files []*File, needsSubsets bool) {
 	}
 }
 
-func (f *File) simulatedContent(needsSubsets bool) *eds.File {
+func (f *File) simulatedContent(named map[string]bool, needsSubsets bool) *eds.File {
 	s := f.selection
 	if s.replaced[f] && s.misshapen.has(f.Name) && !f.alone.Skipped { // its resources get a verdict that says why Envoy has none of them
 		content := new(*f.alone)
@@ -46,7 +51,7 @@ func (f *File) simulatedContent(needsSubsets bool) *eds.File {
 	}
 
 	content := new(*f.File)
-	content.Resources = f.distinctUses(needsSubsets)
+	content.Resources = f.distinctUses(named, needsSubsets)
 	content.Configs = f.distinctConfigs()
 	return content
 }
@@ -61,13 +66,13 @@ func definitionOf(r *eds.Resource) definition { return definition{r.File, r.Name
 
 // distinctUses returns a file's resources without the uses by neighbours that repeat another or whose cluster is broken. That cluster's
 // errors would be taken for the assignment's, so an assignment without another cluster gets none.
-func (f *File) distinctUses(needsSubsets bool) (resources []*eds.Resource) {
+func (f *File) distinctUses(named map[string]bool, needsSubsets bool) (resources []*eds.Resource) {
 	uses := map[definition][]*eds.Resource{}
 	dropped := map[definition]bool{}
 	for _, r := range f.Resources {
 		key := definitionOf(r)
 		isRepeated := slices.ContainsFunc(uses[key], func(other *eds.Resource) bool { return haveEqualClusters(r, other) && f.haveEqualSubsets(r, other) })
-		isUseless := isRepeated || f.selection.broken[r.Cluster] || f.isForSibling(r)
+		isUseless := isRepeated || f.selection.broken[r.Cluster] || f.isForSibling(r) || f.hasNamedRival(r, named)
 		if marks := f.subsetPlaceholders(r); len(marks) > 0 && !isUseless {
 			isUseless = !f.Named // a named file may be simulated for one subset, or with --metadata-match
 			f.notes.Add(openSubsetsNote(r, marks, f.Named))
@@ -101,14 +106,11 @@ func (f *File) distinctUses(needsSubsets bool) (resources []*eds.Resource) {
 	return resources
 }
 
-// hasUnreadSubsets reports whether the routes that choose among the hosts of a served assignment were skipped, or are unknown
-// although every request would fail without them.
+// hasUnreadSubsets reports whether the routes that choose among the hosts of a served assignment are unknown, although every
+// request would fail without them.
 func (f *File) hasUnreadSubsets(r *eds.Resource, needsSubsets bool) bool {
 	if !f.selection.isServed(r) || !r.HasSubsets() {
 		return false
-	}
-	if f.lacksRoutes {
-		return true
 	}
 	return needsSubsets && route.DependsOnUnreadRoutes(f.Deployments.Of(r), r)
 }
@@ -130,6 +132,13 @@ func (f *File) haveEqualSubsets(a, b *eds.Resource) bool {
 		return route.SelectedIn(f.Deployments.Of(r), r, &simulate.Options{})
 	}
 	return !a.HasSubsets() || selected(a).Equal(selected(b))
+}
+
+// hasNamedRival reports whether an assignment is served to a cluster that is not selected, and to a namesake in a named file.
+func (f *File) hasNamedRival(r *eds.Resource, named map[string]bool) bool {
+	return f.selection.isServed(r) && slices.ContainsFunc(f.Resources, func(other *eds.Resource) bool {
+		return other.Cluster != nil && named[other.Cluster.File] && other.Name == r.Name && other.ClusterName() == r.ClusterName()
+	})
 }
 
 // isForSibling reports whether the cluster of an assignment asks for another one in the same file.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/engine/lint"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -146,7 +146,7 @@ func (w *Workspace) checkSamples(f *File, samples []placeholder.Replacement, fil
 		return nil
 	}
 	sampled.narrow(filter)
-	set := deployment.Link(sampled.File)
+	set := plan.Alone(sampled.File)
 	sampled.Resources = set.Resources(sampled.File)
 	options := w.optionsFor(&File{File: sampled.File, Profile: f.Profile, Deployments: set})
 	options.MaxFindings = 0

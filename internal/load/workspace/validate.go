@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/coverage"
-	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/redact"
@@ -37,6 +37,7 @@ type Validation struct {
 
 	renderings rendering.Outputs
 	inputs     []coverage.Input
+	linked     []*File
 }
 
 // Coverage counts what was checked, and names what was not.
@@ -117,6 +118,9 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	})
 	for i, f := range files {
 		f.selection.dropOutside(&reports[i])
+		if !f.Skipped && !f.Referenced {
+			f.addAsides(&reports[i], filter, func() validate.Options { return w.optionsFor(f) })
+		}
 		f.addMeshFindings(&reports[i], problems)
 	}
 
@@ -126,8 +130,9 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		out.Clients = w.config.Profile.Validation.Clients
 	}
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
-	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files), w.skippedAssignmentNotes(files), unreadRoutesNotes(files))
-	out.Notes = append(out.Notes, parts[0].leftOut.notes(parts[0].files, "")...)
+	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, parts[0].variants, w.skippedAssignmentNotes(files), unreadRoutesNotes(files))
+	out.Notes = append(out.Notes, slices.Concat(parts[0].leftOut.notes(parts[0].files, ""), w.unusedSettingsNotes(parts[0].files))...)
+	out.linked = parts[0].files
 	parts[0].builds.complete(out, files)
 	out.KnownNames = known
 	out.renderings = w.config.Renderings
@@ -151,7 +156,7 @@ func (f *File) narrow(filter NameFilter) {
 
 // Report validates the assignments and clusters of one parsed file on its own, and its listeners and routes if asked.
 func (w *Workspace) Report(f *eds.File, profile Profile, withRoutes bool) validate.Report {
-	linked, set := *f, deployment.Link(f)
+	linked, set := *f, plan.Alone(f)
 	if linked.Resources = set.Resources(f); !withRoutes {
 		linked.Configs = nil
 	}

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"context"
 	"fmt"
 	"path"
 	"path/filepath"
@@ -8,17 +9,17 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/read/placeholder"
-	"github.com/edsctl/edsctl/internal/read/skim"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 const codeVariant = "file-variant"
 
-// Variant is an assignment or cluster that a bootstrap may load in place of the one that was found, as when eds.staging.yaml is
-// mounted as /etc/envoy/eds.yaml for envoy.staging.yaml.
+// Variant is an assignment or cluster that nothing loads, and that is nearer to a bootstrap than the one to which its reference
+// leads. eds.staging.yaml may be mounted as /etc/envoy/eds.yaml for envoy.staging.yaml.
 type Variant struct {
 	*eds.Resource
 	Of Loaded
@@ -33,57 +34,38 @@ type hop struct {
 	isLast           bool
 }
 
-// variantArea is a directory and some levels below it, where the names of the subdirectories count too.
-type variantArea struct {
-	dir   string
-	depth int
+// Variants returns those of some loaded assignments.
+func (w *Workspace) Variants(ctx context.Context, loaded []Loaded) []Variant {
+	loaded = slices.DeleteFunc(slices.Clone(loaded), func(l Loaded) bool { return len(w.inexactHops(l)) == 0 })
+	if len(loaded) == 0 {
+		return nil
+	}
+	referrers := grouping.Distinct(grouping.Map(loaded, func(l Loaded) string { return l.By.Name }))
+	return w.variantsAmong(loaded, w.withoutGivenClusters().Around(ctx, referrers).Files)
 }
 
-// variantSearch is a search of an area for the files with a word in their names.
-type variantSearch struct {
-	variantArea
-	word string
-}
-
-// Variants returns, for the assignments that were not reached by exact paths, those of the same name in a file that has a word
-// of the bootstrap's name which the found file lacks. It looks beside both files, and two directories below the bootstrap.
-func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
-	isBootstrap := map[string]bool{} // they are no variants, and need not be parsed again
-	for _, l := range loaded {
-		if l.Bootstrap != nil {
-			isBootstrap[l.Bootstrap.File] = true
-		}
-	}
-
-	listed := map[variantArea]map[string][]string{}
-	known := map[variantSearch]map[string][]*eds.Resource{} // a bootstrap can load thousands of files from one directory
-	search := func(area variantArea, word string) map[string][]*eds.Resource {
-		if listed[area] == nil {
-			listed[area] = w.filesByWord(area, isBootstrap)
-		}
-		s := variantSearch{area, word}
-		if known[s] == nil {
-			known[s] = w.resourcesByName(listed[area][word])
-		}
-		return known[s]
-	}
-
-	for _, l := range loaded {
-		words := nameWords(path.Base(l.By.Name))
-		if len(words) == 0 || l.Absent {
+func (w *Workspace) variantsAmong(loaded []Loaded, files []*File) (variants []Variant) {
+	unloaded := map[string][]*eds.Resource{}
+	for _, f := range files {
+		if f.Referenced || len(f.Bootstraps()) > 0 || !w.isInTree(f) || !f.isWrittenConfig() {
 			continue
 		}
+		for _, r := range f.Resources {
+			unloaded[r.Name] = append(unloaded[r.Name], r)
+		}
+	}
 
+	suffixed := map[string]map[string][]string{} // by directory
+	for _, l := range slices.DeleteFunc(slices.Clone(loaded), func(l Loaded) bool { return l.Absent }) {
 		for _, h := range w.inexactHops(l) {
-			lacked := w.lackedWords(words, l.By.Name, h.found)
-			var namesakes []*eds.Resource
-			for _, word := range lacked {
-				nearFound := search(variantArea{dir: path.Dir(h.found)}, word)
-				nearBootstrap := search(variantArea{dir: path.Dir(l.By.Name), depth: 2}, word)
-				namesakes = slices.Concat(namesakes, nearFound[l.Name], nearBootstrap[l.Name])
+			dir := path.Dir(h.found)
+			if suffixed[dir] == nil {
+				suffixed[dir] = w.suffixedIn(dir)
 			}
-			if best, ok := w.bestFit(l, h, lacked, namesakes); ok {
-				variants = append(variants, best)
+
+			namesakes := slices.Concat(unloaded[l.Name], w.resourcesNamed(l.Name, suffixed[dir][h.found]))
+			if v, isFound := w.nearerVariant(l, h, namesakes); isFound {
+				variants = append(variants, v)
 				break
 			}
 		}
@@ -91,12 +73,53 @@ func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
 	return variants
 }
 
+// suffixedIn returns the files such as eds.yaml.staging in a directory, which are in no project, by their names without the suffix.
+func (w *Workspace) suffixedIn(dir string) map[string][]string {
+	found := map[string][]string{}
+	entries, _ := w.config.Input.Tree.ReadDir(dir) // one that cannot be listed offers none
+	for _, entry := range entries {
+		name := path.Join(dir, entry.Name())
+		if stem := strings.TrimSuffix(name, path.Ext(name)); hasConfigExtension(stem) && !hasConfigExtension(name) {
+			found[stem] = append(found[stem], name)
+		}
+	}
+	return found
+}
+
+func (w *Workspace) resourcesNamed(name string, files []string) (found []*eds.Resource) {
+	for _, file := range files {
+		data, _ := w.readRegular(file) // one that cannot be read is no variant
+		found = append(found, w.Parse(file, data, false).Resources...)
+	}
+	return slices.DeleteFunc(found, func(r *eds.Resource) bool { return r.Name != name || r.Bootstrap != nil })
+}
+
+func (w *Workspace) nearerVariant(l Loaded, h hop, namesakes []*eds.Resource) (_ Variant, isFound bool) {
+	options := []Variant{{file: h.found}}
+	for _, r := range namesakes {
+		if file := rivalFile(l, h, r); file != "" && w.scope.RealPath(file) != w.scope.RealPath(h.found) {
+			options = append(options, Variant{Resource: r, Of: l, doubted: h, file: file})
+		}
+	}
+	if len(options) == 1 {
+		return Variant{}, false
+	}
+
+	placeOf := func(name string) plan.Place {
+		if !hasConfigExtension(name) {
+			name += ".yaml" // so that its suffix counts as a word
+		}
+		return w.projects.Place(name)
+	}
+	nearest := plan.Nearest(placeOf(l.By.Name), options, func(v Variant) plan.Place { return placeOf(v.file) })[0]
+	return nearest, nearest.Resource != nil
+}
+
 // inexactHops returns the references to an assignment's file, and to its cluster's CDS file, that needed a search.
 func (w *Workspace) inexactHops(l Loaded) []hop {
 	if _, isChosen := w.mapPath(l.reference()); isChosen || l.Embedded {
 		return nil
 	}
-
 	hops := []hop{{reference: l.reference(), found: l.File, isLast: true}}
 	if l.NamedBy != nil && l.Bootstrap != nil && l.NamedBy.File != l.By.Name {
 		cds := l.Bootstrap.Message.GetDynamicResources().GetCdsConfig()
@@ -110,83 +133,6 @@ func (w *Workspace) isExact(from string, h hop) bool {
 	found := w.scope.Abs(h.found)
 	_, isMapped := w.mapPath(h.reference)
 	return isMapped || found == filepath.Clean(h.reference) || found == w.scope.Abs(path.Join(path.Dir(from), h.reference))
-}
-
-// filesByWord indexes the paths in an area, apart from the ignored ones. A directory that cannot be listed offers none.
-func (w *Workspace) filesByWord(area variantArea, ignored map[string]bool) map[string][]string {
-	found := map[string][]string{}
-	var list func(below string, depth int)
-	list = func(below string, depth int) {
-		entries, _ := w.config.Input.Tree.ReadDir(path.Join(area.dir, below))
-		for _, entry := range entries {
-			relative := path.Join(below, entry.Name())
-			name := path.Join(area.dir, relative)
-			if ignored[name] || entry.Name() == ".git" {
-				continue
-			}
-
-			for _, word := range nameWords(relative) {
-				found[word] = append(found[word], name)
-			}
-			if depth > 0 && !entry.Type().IsRegular() {
-				list(relative, depth-1)
-			}
-		}
-	}
-	list("", area.depth)
-	return found
-}
-
-// resourcesByName returns the resources of some files. Bootstraps do not count.
-func (w *Workspace) resourcesByName(files []string) map[string][]*eds.Resource {
-	found := map[string][]*eds.Resource{}
-	for _, name := range files {
-		data := w.readVariant(name)
-		if data == nil {
-			continue
-		}
-
-		for _, r := range w.Parse(name, data, false).Resources {
-			if r.Bootstrap == nil && !r.Reported() {
-				found[r.Name] = append(found[r.Name], r)
-			}
-		}
-	}
-	return found
-}
-
-// readVariant returns the text of a file, or nil if it is not worth parsing. A whole directory of logs or source code can
-// share a word with a bootstrap, as front/ does with front-envoy.yaml.
-func (w *Workspace) readVariant(name string) []byte {
-	if hasConfigExtension(name) {
-		data, _ := w.readRegular(name) // a file that cannot be read is no variant
-		return data
-	}
-
-	data, err := readRegular(w.config.Input.Tree, name, min(w.config.Input.MaxBytes, maxNeighbourBytes))
-	if err != nil || !skim.ContainsAny(data, "type.googleapis.com/envoy.") { // a referenced file has to name its types
-		return nil
-	}
-	return data
-}
-
-// bestFit returns the variant whose file has the most of some words, and at least one. A file that the bootstrap loads anyway,
-// perhaps through a link, does not compete.
-func (w *Workspace) bestFit(l Loaded, h hop, words []string, namesakes []*eds.Resource) (best Variant, ok bool) {
-	most := 0
-	for _, r := range namesakes {
-		file := rivalFile(l, h, r)
-		if file == "" {
-			continue
-		}
-
-		count := len(words) - len(w.lackedWords(words, l.By.Name, file))
-		isLoaded := slices.Contains(l.By.Followed, file) || w.scope.RealPath(file) == w.scope.RealPath(h.found)
-		if count > most && !isLoaded {
-			best, most = Variant{Resource: r, Of: l, doubted: h, file: file}, count
-		}
-	}
-	return best, best.Resource != nil
 }
 
 // rivalFile returns the file by which a hop would lead to a namesake instead of the loaded assignment, or "" if there is none.
@@ -205,48 +151,23 @@ func rivalFile(l Loaded, h hop, namesake *eds.Resource) string {
 	return namesake.Cluster.File
 }
 
-// nameWords returns, in lower case, the words of a path that may name an environment.
-func nameWords(name string) []string {
-	stem, _ := placeholder.RenderedName(strings.ToLower(name))
-	if hasConfigExtension(stem) {
-		stem = strings.TrimSuffix(stem, path.Ext(stem))
-	}
-
-	words := strings.FieldsFunc(stem, func(c rune) bool { return strings.ContainsRune("/.-_ ", c) })
-	return slices.DeleteFunc(words, func(word string) bool {
-		isExtension := hasConfigExtension("." + word) // as in envoy.yaml.staging
-		return isExtension || slices.Contains([]string{"envoy", "bootstrap", "config"}, word)
-	})
-}
-
-// lackedWords returns those of some words that are not in the path from a bootstrap's directory to a file.
-func (w *Workspace) lackedWords(words []string, bootstrap, file string) []string {
-	relative, err := filepath.Rel(w.scope.Abs(path.Dir(bootstrap)), w.scope.Abs(file))
-	if err != nil {
-		relative = path.Base(file)
-	}
-
-	present := nameWords(filepath.ToSlash(relative))
-	return slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(present, word) })
-}
-
 // Describe says which files a reference may mean.
 func (v Variant) Describe() string {
 	return fmt.Sprintf("the path %s may mean %s instead of %s", v.doubted.reference, v.file, v.doubted.found)
 }
 
-// VariantNotes names the variants of the assignments that some files load, or only those of Config.Subject if it is among them.
-func (w *Workspace) VariantNotes(files []*File) (notes diag.Notes) {
-	referrers := slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
-		return len(f.Followed) == 0 || len(nameWords(path.Base(f.Name))) == 0
-	})
-	loaded := LoadedBy(referrers)
+// variantNotes names the variants of the assignments that some inputs load, or only those of Config.Subject if it is among them.
+func (w *Workspace) variantNotes(inputs, neighbours []*File) (notes diag.Notes) {
+	loaded := LoadedBy(slices.DeleteFunc(slices.Clone(inputs), func(f *File) bool { return len(f.Followed) == 0 }))
 	isSubject := func(l Loaded) bool { return l.Resource.HasName(w.config.Subject) }
 	if w.config.Subject != "" && slices.ContainsFunc(loaded, isSubject) {
 		loaded = slices.DeleteFunc(loaded, func(l Loaded) bool { return !isSubject(l) })
 	}
+	if len(loaded) == 0 {
+		return nil
+	}
 
-	for _, v := range w.Variants(loaded) {
+	for _, v := range w.variantsAmong(loaded, slices.Concat(inputs, neighbours)) {
 		notes.Add(diag.Note{Code: codeVariant, File: v.Of.By.Name, Text: v.Describe() + ", which was used; use --path-map FROM=TO to choose"})
 	}
 	if more := len(notes) - phrase.Many; more > 1 {

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/load/project"
+	"github.com/edsctl/edsctl/internal/read/config"
+
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/rendering"
@@ -41,8 +44,14 @@ type Config struct {
 	NeedsSubsets bool
 	// Output describes standard output, which may be redirected to one of the inputs. It may be nil.
 	Output fs.FileInfo
+	// Settings are those of the project, or nil. Input.Exclude includes theirs, and ExcludedByFlag does not.
+	Settings       *config.File
+	ExcludedByFlag func(name string) bool
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
 	Root string
+	// Directory is set for a side of a diff that is a project of its own, and Place for one that is a file.
+	Directory string
+	Place     Place
 	// Variables fill in placeholders. If the map is not nil, defaults such as ${PORT:-80} apply in every file.
 	Variables map[string]string
 	// Sample, if set, chooses the templates whose remaining placeholders get sample values, where they only stand for values.
@@ -87,13 +96,16 @@ type Profile struct {
 
 // Workspace reads files under one Config. It is safe for concurrent use.
 type Workspace struct {
-	config Config
-	scope  *checkout.Scope
+	config   Config
+	scope    *checkout.Scope
+	projects *project.Projects
+	earlier  *Workspace // reads the files as they were before a Change, which may have removed a key
 
 	clusters           clusterOwners // from Config.ClusterFile
 	clusterDeployments func() []*deployment.Deployment
 	clusterFiles       []eds.FollowedFile
 
+	clients       map[string]*File // linked versions of files, by absolute path; see WithClustersFor
 	misshapen     Misshapen
 	focus         *focus
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
@@ -103,10 +115,11 @@ type Workspace struct {
 	clientSigns   *sync.Map // the *clientSigns of each directory
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
-	keys        *keySource // set if the workspace reads one proxy of a Kustomize build
-	keyIndex    keyIndex
-	unlinked    *sync.Map // the number of keys for each keyUse that has none or several
-	ignoresKeys bool      // the workspace only finds out whether a manifest is a template
+	keys             *keySource // set if the workspace reads one proxy of a Kustomize build
+	directoriesAbove memo[[]string]
+	keyIndex         keyIndex
+	unlinked         *sync.Map // the number of keys for each keyUse that has none or several
+	ignoresKeys      bool      // the workspace only finds out whether a manifest is a template
 
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
@@ -157,8 +170,10 @@ func (c Config) withDefaults() Config {
 }
 
 func newWorkspace(c Config) *Workspace {
+	scope := &checkout.Scope{}
 	return &Workspace{
-		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
+		projects: project.New(scope, project.Options{Input: c.Input, Settings: c.Settings, Directory: c.Directory}),
+		config:   c, scope: scope, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]launcher.Command{}, templates: map[string]map[string][]string{},
 		clientSigns: &sync.Map{},
 		unlinked:    &sync.Map{},
@@ -170,6 +185,7 @@ func (w *Workspace) derive() *Workspace {
 	derived := newWorkspace(w.config)
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
 	derived.clientSigns, derived.keys = w.clientSigns, w.keys
+	derived.projects, derived.earlier = w.projects, w.earlier
 	derived.sampled, derived.variables = w.sampled, w.variables
 	derived.unlinked, derived.ignoresKeys = w.unlinked, w.ignoresKeys
 	return derived
@@ -194,6 +210,7 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 	}
 	options := c.Input
 	options.Include = slices.Concat(options.Include, placeholder.SourceGlobs(), generatorGlobs(), []string{"Kustomization"})
+	options.Exclude = c.exclusionFor(paths)
 	files, err := input.Find(ctx, paths, options)
 	files = slices.DeleteFunc(files, func(f *input.File) bool { return c.isRendered(f.Name) })
 	return append(files, external...), err
@@ -252,4 +269,18 @@ func (w *Workspace) loaderFor(p Profile, isManifest bool) *eds.Loader {
 		})
 	}
 	return w.loaders[key]
+}
+
+// exclusionFor returns Input.Exclude, except that the settings do not apply below a path that they exclude. That is a project of its own.
+func (c *Config) exclusionFor(paths []string) func(string) bool {
+	own := slices.DeleteFunc(slices.Clone(paths), func(name string) bool { return !c.Settings.Excluded(name) })
+	if len(own) == 0 || c.Change != nil {
+		return c.Input.Exclude
+	}
+	return func(name string) bool {
+		if slices.ContainsFunc(own, func(dir string) bool { return checkout.Contains(AbsPath(dir), AbsPath(name)) }) {
+			return c.ExcludedByFlag(name)
+		}
+		return c.Input.Exclude(name)
+	}
 }

@@ -75,9 +75,6 @@ func (d *Deployment) settings() map[proto.Message]bool {
 
 func (d *Deployment) knownClusters() []*eds.Resource {
 	all := slices.Collect(maps.Values(d.clusters))
-	for _, name := range d.looseClusters {
-		all = append(all, d.Assignment(name))
-	}
 	return slices.DeleteFunc(all, func(r *eds.Resource) bool { return r == nil || r.Cluster == nil })
 }
 

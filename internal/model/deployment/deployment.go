@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -15,19 +16,18 @@ type Deployment struct {
 	clusters  map[string]*eds.Resource
 	listeners []eds.Listener
 	routes    []eds.RouteConfig
-	requested []eds.RouteConfig // see moveRequestedRoutes
+	requested []eds.RouteConfig // see RequestedRouteConfigs
 	retired   []eds.RouteConfig
 	dumped    bool
 	unusable  []string // see ClientLacks
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
-	cdsResponses int
-	// looseClusters names the clusters in its files that have no bootstrap.
-	looseClusters []string
-
-	// receivers are the proxies to which a server may send these listeners and routes. See linkServedRouting.
-	receivers []*Deployment
-	// hasServedListeners is set if the proxy is among the receivers of some listeners.
+	cdsResponses       int
 	hasServedListeners bool
+
+	// reached has the clusters that its routes were paired with. One is nil if several are equally likely.
+	reached map[string]*eds.Resource
+	// served has the route configurations that its listeners were paired with.
+	served map[string]*eds.RouteConfig
 
 	aggregates []*eds.Cluster
 	routing    routing
@@ -40,24 +40,16 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	if d == nil {
 		return nil
 	}
+	if r, isReached := d.reached[cluster]; isReached && !d.ClientLacks(cluster) {
+		return r
+	}
 	if r := d.clusters[cluster]; r != nil {
 		return r
 	}
-	if d.ClientLacks(cluster) {
-		return nil
-	}
-	if d.bootstrapIsComplete() {
+	if d.bootstrapIsComplete() && !d.ClientLacks(cluster) {
 		return d.Bootstrap.Assignments[cluster] // a live source lists only the clusters that were asked for
 	}
-
-	found, _ := d.set.clusters.nearest(cluster, d.set.locate(d.File), parentDirectory)
-	if len(found) == 0 && d.set.isInNamedFile(d.set.clusterFiles, cluster) {
-		found = d.set.clusters.inFile(cluster, d.set.clusterFiles[cluster])
-	}
-	if len(found) == 0 {
-		return d.assignmentOfReceivers(cluster)
-	}
-	return only(found)
+	return nil
 }
 
 // ClientLacks reports whether a running gRPC client says that it has no usable version of a cluster. d may be nil.
@@ -96,23 +88,22 @@ func (d *Deployment) RouteConfigs() []eds.RouteConfig { return d.routes }
 // RetiredRouteConfigs returns the RDS resources that a proxy keeps only while a removed listener or filter chain drains.
 func (d *Deployment) RetiredRouteConfigs() []eds.RouteConfig { return d.retired }
 
-// RouteConfig returns the named RDS resource, or nil if it is unknown or ambiguous.
+// RouteConfig returns the named RDS resource, or nil if it is unknown.
 func (d *Deployment) RouteConfig(name string) *eds.RouteConfig {
-	for i := range d.routes {
-		if rc := &d.routes[i]; rc.Bootstrap != nil && rc.Message.GetName() == name {
-			return rc
-		}
+	if rc := d.served[name]; rc != nil {
+		return rc
 	}
-	found, _ := d.set.routes.nearest(name, d.set.locate(d.File), parentDirectory)
-	if len(found) == 0 && d.set.isInNamedFile(d.set.routeFiles, name) {
-		found = d.set.routes.inFile(name, d.set.routeFiles[name])
-	}
-	return only(found)
-}
-
-func only[T any](found []*T) *T {
-	if len(found) == 1 {
-		return found[0]
+	if i := slices.IndexFunc(d.routes, func(rc eds.RouteConfig) bool { return rc.Message.GetName() == name }); i >= 0 {
+		return &d.routes[i]
 	}
 	return nil
+}
+
+// RequestedRouteConfigs returns those of RouteConfigs that the proxy has only because its listeners request them.
+func (d *Deployment) RequestedRouteConfigs() []eds.RouteConfig { return cmp.Or(d.whole, d).requested }
+
+// LacksListeners reports whether the proxy gets listeners from LDS that are not in the input.
+func (d *Deployment) LacksListeners() bool {
+	usesLDS := d.Bootstrap != nil && d.Bootstrap.Message.GetDynamicResources().GetLdsConfig() != nil
+	return usesLDS && !slices.ContainsFunc(d.listeners, func(l eds.Listener) bool { return l.File != d.Bootstrap.File })
 }

@@ -1,12 +1,11 @@
 package deployment_test
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -23,41 +22,7 @@ func link(texts ...string) (*deployment.Set, []*eds.File) {
 	for pair := range slices.Chunk(texts, 2) {
 		files = append(files, loader.Load(pair[0], []byte("---\n"+pair[1]), true))
 	}
-	return deployment.Link(files...), files
-}
-
-func TestAssignmentGetsTheNearestCluster(t *testing.T) {
-	t.Parallel()
-	const none, ambiguous = "", "ambiguous"
-	for _, tt := range []struct {
-		assignment string
-		clusters   []string
-		want       string
-	}{
-		{"prod/eds.yaml", []string{"cds.yaml", "prod/cds.yaml"}, "prod/cds.yaml"},
-		{"prod/eds.yaml", []string{"cds.yaml", "staging/cds.yaml"}, "cds.yaml"},
-		{"prod/eds.yaml", []string{"staging/cds.yaml"}, none},
-		{"prod/eds.yaml", []string{"base/cds.yaml"}, "base/cds.yaml"},
-		{"endpoints/a.yaml", []string{"clusters/a.yaml", "clusters/b.yaml"}, "clusters/a.yaml"},
-		{"prod.endpoints.yaml", []string{"prod.clusters.yaml", "staging.clusters.yaml"}, "prod.clusters.yaml"},
-		{"prod.endpoints.yaml", []string{"staging.clusters.yaml"}, ambiguous},
-		{"eds.yaml", []string{"a.yaml", "b.yaml"}, ambiguous},
-	} {
-		texts := []string{tt.assignment, assignment}
-		for i, name := range tt.clusters {
-			texts = append(texts, name, edsCluster("{ads: {}}", fmt.Sprintf("connect_timeout: %ds", i+1)))
-		}
-		set, files := link(texts...)
-		got := none
-		if r := set.Resources(files[0])[0]; r.Cluster != nil {
-			got = r.Cluster.File
-		} else if len(r.Problems) > 0 {
-			got = strings.TrimPrefix(r.Problems[0].Rule, "cluster-")
-		}
-		if got != tt.want {
-			t.Errorf("%s with %q: got %q, want %q", tt.assignment, tt.clusters, got, tt.want)
-		}
-	}
+	return plan.Link(files, plan.Settings{}).Set, files
 }
 
 func TestClusterSaysHowTheAssignmentArrives(t *testing.T) {

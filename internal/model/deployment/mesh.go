@@ -35,7 +35,7 @@ func (d *Deployment) findSpareHosts(chains []*Chain) controlplane.SpareHosts {
 // clusterNames returns the names of the clusters that the proxy may have. A name can repeat.
 func (d *Deployment) clusterNames() []string {
 	if !d.bootstrapIsComplete() {
-		return slices.Collect(maps.Keys(d.set.clusterFiles))
+		return slices.Collect(maps.Keys(d.set.clusterNames))
 	}
 	return slices.AppendSeq(slices.Collect(maps.Keys(d.clusters)), maps.Keys(d.Bootstrap.Assignments))
 }

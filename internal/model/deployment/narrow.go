@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -36,7 +37,7 @@ func (s *Set) Narrow(files ...*eds.File) *Set {
 		}
 	}
 
-	narrow.groups = map[group]*Deployment{}
+	narrow.groups = map[Group]*Deployment{}
 	for g, d := range s.groups {
 		narrow.groups[g] = copies[d]
 	}
@@ -46,8 +47,30 @@ func (s *Set) Narrow(files ...*eds.File) *Set {
 func (d *Deployment) withRouting(kept map[proto.Message]bool) *Deployment {
 	return &Deployment{
 		File: d.File, Bootstrap: d.Bootstrap, set: d.set, clusters: d.clusters, aggregates: d.aggregates,
-		retired: d.retired, dumped: d.dumped, cdsResponses: d.cdsResponses, whole: d, receivers: d.receivers,
+		retired: d.retired, dumped: d.dumped, cdsResponses: d.cdsResponses, whole: d, reached: d.reached, served: d.served,
 		listeners: slices.DeleteFunc(slices.Clone(d.listeners), func(l eds.Listener) bool { return !kept[l.Message] }),
 		routes:    slices.DeleteFunc(slices.Clone(d.routes), func(rc eds.RouteConfig) bool { return !kept[rc.Message] }),
+	}
+}
+
+// PreferRoutesIn leaves out the routes that are not selected, wherever one of some files has routes of the same name for the same
+// hosts. Call it before any concurrent use.
+func (s *Set) PreferRoutesIn(files map[string]bool) {
+	nameOf := func(reach Reach) string {
+		named, _ := reach.Message.(interface{ GetName() string })
+		return string(proto.MessageName(reach.Message)) + " " + named.GetName()
+	}
+
+	for _, first := range s.uses {
+		isPreferred := map[string]bool{}
+		for _, reach := range first.reaches {
+			isPreferred[nameOf(reach)] = isPreferred[nameOf(reach)] || files[reach.File]
+		}
+
+		isDisplaced := func(reach Reach) bool { return isPreferred[nameOf(reach)] && s.inputs.Unselected[reach.File] }
+		maps.DeleteFunc(first.reaches, func(_ proto.Message, reach Reach) bool { return isDisplaced(reach) })
+		for _, u := range first.equals {
+			u.Routes = slices.DeleteFunc(slices.Clone(u.Routes), isDisplaced)
+		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -12,149 +11,93 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// pairAssignments gives each assignment without a cluster the EDS clusters that ask for it.
-func (s *Set) pairAssignments(resources []*eds.Resource) {
-	var clusters, assignments, referenced []*eds.Resource
-	for _, r := range resources {
-		switch {
-		case lacksCluster(r):
-			assignments = append(assignments, r)
-		case needsAssignment(r):
-			clusters = append(clusters, r)
-		case r.NamedBy != nil && !r.Embedded:
-			referenced = append(referenced, r)
-		}
-	}
-
-	s.hasHostsIn = grouping.Set(assignments, func(a *eds.Resource) clusterInFolder { return clusterInFolder{s.locate(a.File).dir, a.Name} })
-	s.lastResorts = s.findLastResorts(resources)
-	rest := s.pairWithin(sameLabel, assignments, clusters)
-	// A labelled file that has found its own endpoints is a deployment by itself and supplies no other file.
-	clusters = slices.DeleteFunc(clusters, func(c *eds.Resource) bool { return s.HasHosts(c) && s.locationOf(c).label != "" })
-	rest = s.pairWithin(parentDirectory, rest, clusters)
-	s.shareUnlabelled(assignments, clusters)
-	s.pairVersions(rest, referenced)
+// use is a Use with the assignment as its cluster receives it.
+type use struct {
+	Use
+	resource *eds.Resource
+	owner    *Deployment // of the cluster
+	// first is the use that is reported for all equal clusters with this assignment. Only that one has equals, itself included.
+	first  *use
+	equals []*use
+	// reaches has the Routes of all equals, by their messages.
+	reaches map[proto.Message]Reach
 }
 
-func lacksCluster(r *eds.Resource) bool { return r.Cluster == nil && r.Kind() == eds.KindAssignment }
-
-// needsAssignment reports whether r is an EDS cluster whose endpoints may be in another input.
-func needsAssignment(r *eds.Resource) bool {
-	if r.Cluster == nil || r.NamedBy != nil {
-		return false
-	}
-	stateIsKnown := r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming
-	return !stateIsKnown && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS
+func newUse(planned Use) *use {
+	u := &use{Use: planned, resource: cmp.Or(planned.Hosts, planned.Cluster), reaches: map[proto.Message]Reach{}}
+	u.first = u
+	return u
 }
 
-// pairVersions treats an assignment as another version of a referenced one of the same name, if it may replace that file.
-func (s *Set) pairVersions(assignments, referenced []*eds.Resource) {
-	if len(assignments) == 0 {
-		return
-	}
-	byName := index[*eds.Resource]{}
-	for _, r := range referenced {
-		byName.add(r.NamedBy.Name, s.locationOf(r), r)
-	}
-
-	for _, a := range assignments {
-		originals, _ := byName.nearest(a.Name, s.locationOf(a), parentDirectory)
-		originals = slices.DeleteFunc(originals, func(r *eds.Resource) bool { return !s.mayReplace(a, r) })
-		distinct, _ := distinctClusters(grouping.Map(originals, func(r *eds.Resource) *eds.Resource { return r.NamedBy }))
-		for _, c := range distinct {
-			s.replaced[a] = append(s.replaced[a], attachCluster(a, c))
-			s.contested[c] = true
-			s.addVersion(c, a)
-		}
+// join makes a use one of the equals of another, which may be itself.
+func (u *use) join(first *use) {
+	u.first = first
+	first.equals = append(first.equals, u)
+	for _, reach := range u.Routes {
+		first.reaches[reach.Message] = reach
 	}
 }
 
-// mayReplace reports whether an assignment may be deployed in place of a referenced one. File-based EDS is updated by moving a file
-// such as eds-next.yaml over eds.yaml, and an overlay gives its key to another file.
-func (s *Set) mayReplace(a, referenced *eds.Resource) bool {
-	if s.locationOf(a).dir == s.locationOf(referenced).dir {
-		return true
-	}
-
-	build := s.buildOf(a.File)
-	takesItsKey := slices.Contains(build.Replacements, Replacement{filepath.Clean(referenced.File), filepath.Clean(a.File)})
-	return takesItsKey && !build.file(referenced.NamedBy.File).IsReplaced
+// hostsKey identifies a use by its cluster and the file of its assignment, which copies of the resource keep.
+type hostsKey struct {
+	cluster proto.Message
+	file    string
 }
 
-// pairWithin pairs the assignments that have a cluster within reach, and returns the others.
-func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (rest []*eds.Resource) {
-	if len(assignments) == 0 || len(clusters) == 0 {
-		return assignments
-	}
-
-	byName := index[*eds.Resource]{}
-	for _, c := range clusters {
-		byName.add(c.Name, s.locationOf(c), c)
-	}
-
-	found := map[*eds.Resource][]*eds.Resource{} // the assignments of each cluster
-	var sharings []sharing
-	for _, a := range assignments {
-		candidates, passedOver := byName.nearest(a.Name, s.locationOf(a), limit)
-		if len(candidates) == 0 && limit == parentDirectory {
-			candidates = s.lastResorts[a.Name]
+// addUses gives the assignments their clusters.
+func (s *Set) addUses(planned []Use) {
+	distinct := map[*eds.Resource][]*use{}
+	for _, p := range planned {
+		u, cluster := newUse(p), p.Cluster.Cluster.Message
+		s.byCluster[cluster] = append(s.byCluster[cluster], u)
+		s.byHosts[hostsKey{cluster, s.inputs.Identify(u.resource.File)}] = u
+		s.uses = append(s.uses, u)
+		if p.Hosts == nil || p.Hosts.Cluster != nil && p.Hosts.Cluster.Message == cluster {
+			u.join(u)
+			continue
 		}
 
-		distinct, agree := distinctClusters(candidates)
-		switch {
-		case !agree:
-			s.leaveUnpaired(a, "the clusters that ask for %q in %s differ, and none is closest", candidates)
-		case len(distinct) > 0:
-			for _, c := range distinct {
-				attached := attachCluster(a, c)
-				s.replaced[a], s.replaced[c] = append(s.replaced[a], attached), nil
-				found[c] = append(found[c], attached)
-				s.addVersion(c, a)
-				sharings = append(sharings, sharingsOf(a, attached, candidates)...)
-			}
-		case len(passedOver) > 0:
-			s.leaveUnpaired(a, "a cluster asks for %q in %s, but the file name suggests another deployment", passedOver)
-		default:
-			rest = append(rest, a)
+		u.resource = attachCluster(p.Hosts, p.Cluster)
+		if i := slices.IndexFunc(distinct[p.Hosts], u.hasEqualCluster); i >= 0 {
+			u.join(distinct[p.Hosts][i])
+			continue
 		}
+		u.join(u)
+		distinct[p.Hosts] = append(distinct[p.Hosts], u)
+		s.replaced[p.Cluster] = nil
 	}
 
-	for c, hosts := range found {
-		s.contested[c] = s.HasHosts(c) || len(hosts) > 1
-		switch {
-		case s.HasHosts(c): // nearer pairs take precedence
-		case len(hosts) > 1:
-			s.ambiguous[c] = true
-		default:
-			s.paired[c] = hosts[0]
+	for hosts, uses := range distinct {
+		reportAmbiguity(uses)
+		s.replaced[hosts] = grouping.Map(uses, func(u *use) *eds.Resource { return u.resource })
+		if hosts.Cluster != nil {
+			s.replaced[hosts] = append(s.replaced[hosts], hosts)
 		}
 	}
-	s.share(sharings)
-	return rest
 }
 
-// distinctClusters returns one candidate per cluster name, and whether the candidates that share a name are equivalent.
-func distinctClusters(candidates []*eds.Resource) (distinct []*eds.Resource, agree bool) {
-	first := map[string]*eds.Resource{}
-	for _, c := range candidates {
-		name := c.Cluster.Message.GetName()
-		if other := first[name]; other == nil {
-			first[name], distinct = c, append(distinct, c)
-		} else if !areEquivalent(other, c) {
-			return nil, false
+// reportAmbiguity marks the uses of an assignment for which one file without a bootstrap has different clusters of one name. No
+// environment can tell those apart.
+func reportAmbiguity(uses []*use) {
+	served := slices.DeleteFunc(slices.Clone(uses), func(u *use) bool { return u.Cluster.Bootstrap != nil || u.Cluster.Embedded })
+	for _, rivals := range grouping.By(served, func(u *use) [2]string { return [2]string{u.Cluster.File, u.Cluster.ClusterName()} }) {
+		if r := rivals[0].resource; len(rivals) > 1 {
+			r.Problems = append(slices.Clip(r.Problems), diag.Problem{
+				Rule: "cluster-ambiguous", Path: diag.Path{}.Field("cluster_name"), Hint: "remove all but one, or choose it with --cluster FILE",
+				Message: fmt.Sprintf("ambiguous cluster: the clusters that ask for %q in %s have one name, but differ", r.Name, r.Cluster.File),
+			})
 		}
 	}
-	return distinct, true
 }
 
-func areEquivalent(a, b *eds.Resource) bool {
+func (u *use) hasEqualCluster(other *use) bool {
+	a, b := u.Cluster, other.Cluster
 	return proto.Equal(a.Cluster.Message, b.Cluster.Message) && balanceAlike(a.Surroundings(), b.Surroundings())
 }
 
@@ -163,7 +106,6 @@ func balanceAlike(a, b *eds.Bootstrap) bool {
 	if a == b {
 		return true
 	}
-
 	zoneAware := func(b *eds.Bootstrap) bool { return b != nil && b.LocalClusterName != "" }
 	if zoneAware(a) || zoneAware(b) {
 		return false
@@ -171,19 +113,119 @@ func balanceAlike(a, b *eds.Bootstrap) bool {
 	return maps.EqualFunc(a.Runtime(), b.Runtime(), func(x, y *structpb.Value) bool { return proto.Equal(x, y) })
 }
 
-// leaveUnpaired reports why none of the candidates was used. format takes the assignment's name and the candidates' files.
-func (s *Set) leaveUnpaired(a *eds.Resource, format string, candidates []*eds.Resource) {
-	var files []string
-	for _, c := range candidates {
-		files = append(files, c.File)
+// candidate is a use that the name of a cluster may mean in one deployment.
+type candidate struct {
+	*use
+	evidence Evidence
+}
+
+// compare puts the better candidate first. What a reference leads to comes before what the user has selected.
+func (s *Set) compare(a, b candidate) int {
+	drawbacks := func(c candidate) []bool {
+		isUnselected := s.inputs.Unselected
+		return []bool{
+			s.links.Replaced[c.resource.Assignment], c.evidence.Origin > Reference, isUnselected[c.resource.File], isUnselected[c.Cluster.Cluster.File],
+			c.evidence.Origin > Declared, c.evidence.Origin > Nearest, c.evidence.IsNew,
+		}
 	}
-	list := phrase.List(slices.Compact(files), phrase.Few)
-	out := *a
-	out.Problems = append(slices.Clip(a.Problems), diag.Problem{
-		Rule: "cluster-ambiguous", Path: diag.Path{}.Field("cluster_name"),
-		Message: "ambiguous cluster: " + fmt.Sprintf(format, a.Name, list), Hint: "choose one with --cluster FILE",
+	return slices.CompareFunc(drawbacks(a), drawbacks(b), func(x, y bool) int {
+		switch {
+		case x == y:
+			return 0
+		case x:
+			return 1
+		}
+		return -1
 	})
-	s.replaced[a] = []*eds.Resource{&out}
+}
+
+// choose returns the resource of the best candidate. If several are equally good, it returns their cluster without hosts, or nil if
+// they have different ones.
+func (s *Set) choose(candidates []candidate) *eds.Resource {
+	best := slices.MinFunc(candidates, s.compare)
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c candidate) bool { return s.compare(c, best) > 0 })
+
+	first := candidates[0]
+	switch {
+	case !slices.ContainsFunc(candidates, func(c candidate) bool { return c.first != first.first }):
+		return first.resource
+	case !slices.ContainsFunc(candidates, func(c candidate) bool { return c.Cluster != first.Cluster }):
+		return first.Cluster
+	}
+	return nil
+}
+
+// withHosts returns the resource that stands for a cluster in its own deployment.
+func (s *Set) withHosts(r *eds.Resource) *eds.Resource {
+	uses := s.byCluster[r.Cluster.Message]
+	if len(uses) == 0 {
+		return r
+	}
+	return cmp.Or(s.choose(grouping.Map(uses, func(u *use) candidate { return candidate{u, u.Evidence} })), r)
+}
+
+// addReaches tells each deployment which clusters of other files its routes lead to, and with which hosts.
+func (s *Set) addReaches() {
+	type target struct {
+		from    *Deployment
+		cluster string
+	}
+	var targets []target
+	candidates := map[target][]candidate{}
+	for _, u := range s.uses {
+		u.owner = s.Of(u.resource)
+		for _, reach := range u.Routes {
+			for _, d := range s.holders[reach.Message] {
+				t := target{d, u.resource.ClusterName()}
+				targets = append(targets, t)
+				candidates[t] = append(candidates[t], candidate{u, reach.Evidence})
+			}
+		}
+	}
+
+	for _, t := range grouping.Distinct(targets) {
+		r := s.choose(candidates[t])
+		t.from.reached[t.cluster] = r
+		if r != nil && r.IsAggregate() && !slices.Contains(t.from.aggregates, r.Cluster) {
+			t.from.aggregates = append(t.from.aggregates, r.Cluster)
+		}
+	}
+}
+
+// SharesAssignment reports whether a cluster has an assignment, which Resources returns with an equal cluster.
+func (s *Set) SharesAssignment(cluster *eds.Resource) bool {
+	if cluster.Cluster == nil {
+		return false
+	}
+	return slices.ContainsFunc(s.byCluster[cluster.Cluster.Message], func(u *use) bool { return u.Cluster == cluster && u.first != u })
+}
+
+// IsSpare reports whether an assignment was paired with its cluster only for want of another, and the cluster has better hosts.
+func (s *Set) IsSpare(r *eds.Resource) bool {
+	if r.Cluster == nil {
+		return false
+	}
+	own := s.byHosts[hostsKey{r.Cluster.Message, s.inputs.Identify(r.File)}]
+	return own != nil && own.Origin == LastResort && s.HasOwnHosts(r)
+}
+
+// HasHosts reports whether a cluster was paired with any assignment.
+func (d *Deployment) HasHosts(cluster *eds.Resource) bool {
+	return slices.ContainsFunc(d.usesOf(cluster), func(u *use) bool { return u.Hosts != nil })
+}
+
+// HasOwnHosts reports whether a cluster has an assignment that is more than its last resort.
+func (s *Set) HasOwnHosts(cluster *eds.Resource) bool {
+	return slices.ContainsFunc(s.byCluster[cluster.Cluster.Message], func(u *use) bool { return u.Hosts != nil && u.Origin < LastResort })
+}
+
+// NeedsAssignment reports whether r is an EDS cluster whose endpoints may be in another input.
+func NeedsAssignment(r *eds.Resource) bool {
+	if r.Cluster == nil || r.NamedBy != nil {
+		return false
+	}
+	stateIsKnown := r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming
+	return !stateIsKnown && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS
 }
 
 // attachCluster returns a copy of an assignment as the cluster of an entry receives it.

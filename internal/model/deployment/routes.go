@@ -17,6 +17,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/clusterref"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -42,6 +43,9 @@ type Chain struct {
 	FilterMayChooseSubset bool // kept here because fieldclass.MayChooseSubset reads every route
 	MayBePreempted        bool // likewise for fieldclass.MayPreempt
 }
+
+// Routes returns the listener or route configuration that holds the routes.
+func (c *Chain) Routes() proto.Message { return c.Parts[len(c.Parts)-1].Message }
 
 // ListenerName returns the name of the listener, or its address if it has none.
 func (c *Chain) ListenerName() string { return cmp.Or(c.Listener.GetName(), c.Address()) }
@@ -152,14 +156,55 @@ type managersByRoutes map[*routev3.RouteConfiguration][]*Chain
 
 func (s *Set) findManagers() managersByRoutes {
 	managers := managersByRoutes{}
+	byListener := map[proto.Message][]*Chain{}
 	for _, d := range s.Deployments {
 		for _, c := range d.Chains() {
 			if c.Config != nil && c.HTTP.GetRds() != nil {
 				managers[c.Config] = append(managers[c.Config], c)
+				byListener[c.Listener] = append(byListener[c.Listener], c)
+			}
+		}
+	}
+
+	for _, request := range s.links.Requests { // a listener can have other routes in each environment
+		routes := request.Routes.Message.(*routev3.RouteConfiguration)
+		for _, c := range byListener[request.Listener.Message] {
+			if c.Config != routes && c.Config.GetName() == routes.GetName() {
+				managers[routes] = append(managers[routes], c.withRoutes(request.Routes.File, routes))
 			}
 		}
 	}
 	return managers
+}
+
+func (c *Chain) withRoutes(file string, routes *routev3.RouteConfiguration) *Chain {
+	with := new(*c)
+	with.Config = routes
+	with.Parts = []Part{c.Parts[0], {file, routes}}
+	with.FilterMayChooseSubset = fieldclass.MayChooseSubset(c.Listener, c.HTTP, routes)
+	return with
+}
+
+// NamesIn returns the clusters that a listener or a route configuration names, and the route configurations that it requests.
+func NamesIn(m proto.Message) (clusters, routes []string) {
+	chains := []*Chain{{}}
+	switch m := m.(type) {
+	case *listenerv3.Listener:
+		chains = listenerChains(eds.Listener{Message: m})
+	case *routev3.RouteConfiguration:
+		chains[0].Config = m
+	}
+
+	clusters = grouping.Map(clusterref.Within(m), func(r clusterref.Reference) string { return r.Cluster })
+	for _, c := range chains {
+		_, upstreams := c.otherProxy()
+		clusters = append(clusters, upstreams...)
+		clusters = append(clusters, grouping.Map(c.senders(), func(s Sender) string { return s.Cluster })...)
+		if rds := c.HTTP.GetRds(); rds != nil {
+			routes = append(routes, rds.GetRouteConfigName())
+		}
+	}
+	return slices.DeleteFunc(grouping.Distinct(clusters), func(name string) bool { return name == "" }), grouping.Distinct(routes)
 }
 
 func listenerChains(l eds.Listener) []*Chain {

@@ -1,20 +1,19 @@
-// Package deployment links resources that refer to each other by name, such as an EDS cluster and its assignment, and groups
-// them by the proxy that receives them. References by path have already been followed by the loader.
+// Package deployment groups resources by the proxy that receives them, and follows their names from listeners to hosts. Package plan
+// has decided which of them go together, and the loader has followed the references by path.
 package deployment
 
 import (
 	"cmp"
-	"os"
+	"maps"
 	"slices"
-	"sort"
 	"strings"
 	"sync"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/model/custombuild"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -23,91 +22,83 @@ type Set struct {
 	// Deployments are in the order of the files.
 	Deployments []*Deployment
 
-	inputs    Inputs
-	cwd       string
-	locations map[string]location             // by file
-	docs      map[string][]*document.Document // likewise
+	links  Links
+	inputs Inputs
 
+	uses      []*use
+	byCluster map[proto.Message][]*use
+	byHosts   map[hostsKey]*use
+	replaced  map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
+
+	asides       map[*eds.Resource]*use // by the NamedBy of their resources
+	asidesByFile map[string][]Aside
+
+	groups  map[Group]*Deployment
+	byFile  map[string]Group                // the first one of each file with resources that have no bootstrap
+	holders map[proto.Message][]*Deployment // of each Part: its own deployment, and then those that request it
+
+	clusterNames    map[string]bool
 	hasUnreadRoutes map[string]bool // by file; see losesValueOfRoute
 
-	replaced  map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
-	paired    map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
-	ambiguous map[*eds.Resource]bool            // the clusters with several assignments, whose hosts therefore remain unknown
-	contested map[*eds.Resource]bool            // the clusters with several assignments, even if one takes precedence
-	versions  map[*eds.Resource]*versions       // of each cluster that has an assignment by name
-	originals map[*eds.Resource]*eds.Resource   // for a shared assignment, the copy that Resources returns
-
-	lastResorts              map[string][]*eds.Resource // see findLastResorts
-	clusterFiles, routeFiles soleFiles
-
-	users     func() map[*eds.Resource][]*Deployment // see findUsers
-	managers  func() managersByRoutes
-	namesakes func() map[string][]string // see findNamesakes
-	lenders   func() lenderIndex         // see BorrowRoutes; may be nil
-
-	strayRoutes func() strayRoutes
-	hasHostsIn  map[clusterInFolder]bool // by the name of each assignment that no reference leads to
-
-	groups   map[group]*Deployment
-	owners   map[proto.Message]group   // of each listener and route configuration
-	managed  map[area][]*eds.Bootstrap // those that get their clusters from a management server
-	clusters index[*eds.Resource]      // those without a bootstrap
-	routes   index[*eds.RouteConfig]   // likewise
+	managers func() managersByRoutes
+	lenders  func() lenderIndex // see BorrowRoutes; may be nil
+	kept     func() *Set        // see KeepRoutes; may be nil
 }
 
-// group identifies a deployment: by its bootstrap or, without one, by the names of its files.
-type group struct {
-	bootstrap *eds.Bootstrap
-	area      area
-}
-
-// Link pairs the assignments in the files with their clusters. Use Resources to get the paired resources of each file.
-func Link(files ...*eds.File) *Set { return Inputs{}.Link(files...) }
-
-// Link is the function Link for files that were chosen in different ways.
-func (inputs Inputs) Link(files ...*eds.File) *Set {
+// Link applies some links to the files that they were planned for. Use Resources to get the paired resources of each file.
+func Link(files []*eds.File, links Links, inputs Inputs) *Set {
+	if inputs.Identify == nil {
+		inputs.Identify = func(file string) string { return file }
+	}
+	if inputs.InSettings == nil {
+		inputs.InSettings = func(string) string { return "" }
+	}
 	s := &Set{
-		inputs: inputs, clusterFiles: soleFiles{}, routeFiles: soleFiles{}, owners: map[proto.Message]group{},
-		paired: map[*eds.Resource]*eds.Resource{}, ambiguous: map[*eds.Resource]bool{}, contested: map[*eds.Resource]bool{},
-		locations: map[string]location{}, replaced: map[*eds.Resource][]*eds.Resource{}, groups: map[group]*Deployment{},
-		managed: map[area][]*eds.Bootstrap{}, clusters: index[*eds.Resource]{}, routes: index[*eds.RouteConfig]{},
-		versions: map[*eds.Resource]*versions{},
-		docs:     map[string][]*document.Document{}, originals: map[*eds.Resource]*eds.Resource{}, hasUnreadRoutes: map[string]bool{},
+		links: links, inputs: inputs,
+		byCluster: map[proto.Message][]*use{}, byHosts: map[hostsKey]*use{}, replaced: map[*eds.Resource][]*eds.Resource{},
+		asides: map[*eds.Resource]*use{}, asidesByFile: map[string][]Aside{},
+		groups: map[Group]*Deployment{}, byFile: map[string]Group{}, holders: map[proto.Message][]*Deployment{},
+		clusterNames: map[string]bool{}, hasUnreadRoutes: map[string]bool{},
 	}
-	s.cwd, _ = os.Getwd() // without it, relative names are still related to each other
 
-	var resources []*eds.Resource
+	maps.Copy(s.byFile, links.HomesOfEmpty)
 	for _, f := range files {
-		resources = append(resources, f.Used()...)
-		s.docs[f.Name] = f.Docs
-		if !f.Skipped { // most files of a repository are skipped, and nothing asks for their location
-			s.locations[f.Name] = locate(s.cwd, f.Name)
-		}
-		for _, b := range f.Bootstraps() {
-			if a := s.locate(b.File).labelArea(); b.HasCDS && b.CDSFile == "" {
-				s.managed[a] = append(s.managed[a], b)
-			}
-		}
+		s.addReceivers(f)
 	}
-
-	for _, r := range resources {
-		if r.Cluster != nil && r.Surroundings() == nil {
-			// The bootstrap is inferred, so like a dumped one it affects the traffic but never a verdict.
-			r.Dumped = s.groupOf(nil, r.Cluster.File).bootstrap
-		}
-	}
-
-	s.pairAssignments(resources)
+	s.addUses(links.Uses)
 	for _, f := range files {
 		s.addFile(f)
 	}
-	s.moveRequestedRoutes()
-	s.linkServedRouting()
-	s.users = sync.OnceValue(s.findUsers)
-	s.namesakes = sync.OnceValue(s.findNamesakes)
-	s.strayRoutes = sync.OnceValue(s.findStrayRoutes)
+	s.addRequests()
+	s.addReaches()
+	s.addAsides()
+
 	s.managers = sync.OnceValue(s.findManagers)
 	return s
+}
+
+// addReceivers gives the served clusters of a file their bootstrap. Like a dumped one, it affects the traffic but never a verdict.
+func (s *Set) addReceivers(f *eds.File) {
+	for _, r := range f.Resources {
+		if r.Cluster != nil && r.Surroundings() == nil {
+			r.Dumped = s.links.Homes[r.Cluster.Message].Receiver
+			cmp.Or(r.NamedBy, r).Dumped = r.Dumped
+		}
+	}
+}
+
+// addRequests gives the listeners the routes that they ask for.
+func (s *Set) addRequests() {
+	for _, request := range s.links.Requests {
+		d, routes := s.holders[request.Listener.Message][0], request.Routes.Message.(*routev3.RouteConfiguration)
+		if d.served[routes.GetName()] != nil {
+			continue
+		}
+		d.served[routes.GetName()] = &eds.RouteConfig{Message: routes, File: request.Routes.File}
+		if !slices.Contains(s.holders[routes], d) {
+			s.holders[routes] = append(s.holders[routes], d)
+		}
+	}
 }
 
 // Resources returns the resources of a linked file. An assignment appears once for each cluster that asks for it, and
@@ -129,7 +120,7 @@ func (s *Set) Of(r *eds.Resource) *Deployment {
 	if s == nil || r.Cluster == nil {
 		return nil
 	}
-	return s.groups[s.groupOf(r.Surroundings(), r.Cluster.File)]
+	return s.groups[s.groupOf(r.Cluster.Message, r.Surroundings(), r.Cluster.File)]
 }
 
 // OfConfig returns the deployment of a bootstrap, listener or route configuration, or nil. s may be nil.
@@ -137,10 +128,7 @@ func (s *Set) OfConfig(c *eds.Config) *Deployment {
 	if s == nil {
 		return nil
 	}
-	if owner, isKnown := s.owners[c.Message]; isKnown && c.Entry.Surroundings() == nil { // it may have moved
-		return s.groups[owner]
-	}
-	return s.groups[s.groupOf(c.Entry.Surroundings(), c.Entry.File)]
+	return s.groups[s.groupOf(c.Message, c.Entry.Surroundings(), c.Entry.File)]
 }
 
 // BuildOf returns what is known about the Envoy that receives a resource, a listener or a route configuration. listed are the
@@ -148,8 +136,8 @@ func (s *Set) OfConfig(c *eds.Config) *Deployment {
 func (s *Set) BuildOf(r *eds.Resource, listed []string) custombuild.Build {
 	build := custombuild.Build{Running: cmp.Or(r.NamedBy, r).Shape == eds.ShapeConfigDump || r.Shape.ListsHosts(), Listed: listed}
 	b := r.Surroundings()
-	if b == nil && s != nil && len(s.managed) > 0 {
-		b = s.groupOf(nil, r.File).bootstrap
+	if b == nil && s != nil {
+		b = s.byFile[r.File].Bootstrap
 	}
 	if b != nil {
 		build.Node = b.Message.GetNode()
@@ -159,44 +147,43 @@ func (s *Set) BuildOf(r *eds.Resource, listed []string) custombuild.Build {
 
 func (s *Set) addFile(f *eds.File) {
 	for _, b := range f.Bootstraps() {
-		s.deployment(b, b.File)
+		s.deployment(nil, b, b.File)
 	}
 
 	for _, r := range f.Used() {
 		if r.Cluster == nil {
 			continue
 		}
-		s.addCluster(cmp.Or(s.paired[r], r))
+		s.addCluster(s.withHosts(r))
 
 		// Files that are written by hand have no type_url, and often hold only some of the clusters.
 		isInResponse := r.Shape == eds.ShapeCDS && r.Response != nil && r.Response.TypeURL != ""
 		if isInResponse && r.Cluster.Index == 0 {
-			s.deployment(r.Surroundings(), r.Cluster.File).cdsResponses++
+			s.deployment(r.Cluster.Message, r.Surroundings(), r.Cluster.File).cdsResponses++
 		}
 	}
 
 	for _, l := range f.Listeners() {
-		d := s.deployment(l.Bootstrap, l.File)
+		d := s.deployment(l.Message, l.Bootstrap, l.File)
 		d.listeners = append(d.listeners, l)
-		s.owners[l.Message] = s.groupOf(l.Bootstrap, l.File)
+		s.holders[l.Message] = []*Deployment{d}
 	}
 
 	for _, rc := range f.RetiredRoutes {
-		d := s.deployment(rc.Bootstrap, rc.File)
+		d := s.deployment(rc.Message, rc.Bootstrap, rc.File)
 		d.retired = append(d.retired, rc)
 	}
 	state := f.State()
 	for _, rc := range f.RouteConfigs() {
-		d := s.deployment(rc.Bootstrap, rc.File)
+		d := s.deployment(rc.Message, rc.Bootstrap, rc.File)
 		if state.IsRetired(rc.Message.GetName()) {
 			d.retired = append(d.retired, rc)
 			continue
 		}
 		d.routes = append(d.routes, rc)
-		s.owners[rc.Message] = s.groupOf(rc.Bootstrap, rc.File)
-		s.routeFiles.add(rc.Message.GetName(), rc.File)
-		if rc.Bootstrap == nil {
-			s.routes.add(rc.Message.GetName(), s.locate(rc.File), &rc)
+		s.holders[rc.Message] = []*Deployment{d}
+		if s.links.Homes[rc.Message].IsRequested {
+			d.requested = append(d.requested, rc)
 		}
 	}
 
@@ -205,16 +192,16 @@ func (s *Set) addFile(f *eds.File) {
 			s.hasUnreadRoutes[c.Entry.File] = true
 		}
 		if c.Fact != nil && c.Fact.LacksCluster() {
-			d := s.deployment(c.Entry.Surroundings(), f.Name)
+			d := s.deployment(nil, c.Entry.Surroundings(), f.Name)
 			d.unusable = append(d.unusable, c.Fact.Name)
 		}
 	}
 
 	listsAllClusters := f.AllClusters && len(f.Resources) > 0
 	if isEmptyCDSResponse(f) || listsAllClusters {
-		s.deployment(f.Resources[0].Surroundings(), f.Name).cdsResponses++
+		s.deployment(nil, f.Resources[0].Surroundings(), f.Name).cdsResponses++
 	} else if f.AllClusters && len(f.Configs) > 0 {
-		s.deployment(f.Configs[0].Entry.Surroundings(), f.Name).cdsResponses++
+		s.deployment(nil, f.Configs[0].Entry.Surroundings(), f.Name).cdsResponses++
 	}
 }
 
@@ -229,18 +216,15 @@ func isEmptyCDSResponse(f *eds.File) bool {
 
 func (s *Set) addCluster(r *eds.Resource) {
 	name, b := r.Cluster.Message.GetName(), r.Surroundings()
-	d := s.deployment(b, r.Cluster.File)
-	s.clusterFiles.add(name, r.Cluster.File)
+	d := s.deployment(r.Cluster.Message, b, r.Cluster.File)
+	s.clusterNames[name] = true
 	if r.IsAggregate() {
 		d.aggregates = append(d.aggregates, r.Cluster)
+		s.holders[r.Cluster.Message] = []*Deployment{d}
 	}
 	d.dumped = d.dumped || r.Shape == eds.ShapeConfigDump
-	if b == nil {
-		d.looseClusters = append(d.looseClusters, name)
-		s.clusters.add(name, s.locate(r.Cluster.File), r)
-		return
-	}
-	static := slices.Contains(b.Named(name), r.Cluster)
+
+	static := b != nil && slices.Contains(b.Named(name), r.Cluster)
 	if d.clusters[name] == nil || static { // CDS cannot replace a static cluster
 		d.clusters[name] = r
 	}
@@ -249,45 +233,38 @@ func (s *Set) addCluster(r *eds.Resource) {
 	}
 }
 
-func (s *Set) deployment(b *eds.Bootstrap, file string) *Deployment {
-	g := s.groupOf(b, file)
-	if s.groups[g] == nil {
-		if g.bootstrap != nil {
-			file = g.bootstrap.File
-		}
-		d := &Deployment{File: file, Bootstrap: g.bootstrap, set: s, clusters: map[string]*eds.Resource{}}
-		s.groups[g], s.Deployments = d, append(s.Deployments, d)
+// deployment returns the one for groupOf, and adds it if it is new.
+func (s *Set) deployment(m proto.Message, b *eds.Bootstrap, file string) *Deployment {
+	g := s.groupOf(m, b, file)
+	if _, isKnown := s.byFile[file]; !isKnown {
+		s.byFile[file] = g
 	}
-	return s.groups[g]
+	if s.groups[g] != nil {
+		return s.groups[g]
+	}
+
+	d := &Deployment{
+		File: file, Bootstrap: g.Bootstrap, set: s, hasServedListeners: s.links.HasServedListeners[g.Bootstrap],
+		clusters: map[string]*eds.Resource{}, reached: map[string]*eds.Resource{}, served: map[string]*eds.RouteConfig{},
+	}
+	if g.Bootstrap != nil {
+		d.File = g.Bootstrap.File
+	}
+	s.groups[g] = d
+	s.Deployments = append(s.Deployments, d)
+	return d
 }
 
-// groupOf places something from a file. Without a bootstrap of its own, it belongs to the only managed one beside it.
-func (s *Set) groupOf(b *eds.Bootstrap, file string) group {
+// groupOf places a message, which may be nil, from a file. b is the bootstrap around it, if it has one.
+func (s *Set) groupOf(m proto.Message, b *eds.Bootstrap, file string) Group {
+	if home, isServed := s.links.Homes[m]; isServed {
+		return home.Group
+	}
 	if b != nil {
-		return group{bootstrap: b}
+		return Group{Bootstrap: b}
 	}
-	a := s.locate(file).labelArea()
-	if beside := s.managed[a]; len(beside) == 1 {
-		return group{bootstrap: beside[0]}
+	if g, isKnown := s.byFile[file]; isKnown {
+		return g
 	}
-	return group{area: a}
-}
-
-func (s *Set) locate(file string) location {
-	if at, ok := s.locations[file]; ok {
-		return at
-	}
-	return locate(s.cwd, file)
-}
-
-func (s *Set) locationOf(r *eds.Resource) location {
-	at := s.locate(r.File)
-	at.doc = r.Node.Document()
-	if r.Embedded {
-		docs, line := s.docs[r.File], r.Start().Line
-		if next := sort.Search(len(docs), func(i int) bool { return docs[i].Span().Start.Line > line }); next > 0 {
-			at.namespace = envoyjson.TextOf(envoyjson.Child(docs[next-1].Root, "metadata"), "namespace")
-		}
-	}
-	return at
+	return Group{Key: file}
 }

@@ -57,7 +57,7 @@ func (d *Deployment) Usage(cluster string) Usage {
 func (d *Deployment) JointUsage(cluster string) Usage {
 	usage := d.Usage(cluster)
 	if r := d.Assignment(cluster); r != nil {
-		for _, user := range d.set.usersOf(r) {
+		for _, user := range d.linkedRouting(r).Users {
 			usage = usage.union(user.Usage(cluster))
 		}
 	}

@@ -21,11 +21,12 @@ const ProjectFile = ".edsctl.yaml"
 
 // File is what a configuration file says. A nil File says nothing.
 type File struct {
-	Dir       string // absolute, with slashes: what the globs are relative to
-	Rules     map[string]diag.Severity
-	Exclude   []string // globs
-	Overrides []Override
-	flags     map[string]Setting
+	Dir          string // absolute, with slashes: what the globs are relative to
+	Rules        map[string]diag.Severity
+	Exclude      []string // globs
+	Overrides    []Override
+	Environments []Environment
+	flags        map[string]Setting
 }
 
 // Override is what holds for some paths only; of two that fit a path, the later one wins.

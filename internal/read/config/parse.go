@@ -41,10 +41,11 @@ func parse(name string, data []byte, known Known) (*File, error) {
 	file := &File{Rules: map[string]diag.Severity{}, flags: map[string]Setting{}}
 	if root.IsValid() && !isNull(root) {
 		p.fields(root, map[string]func(document.Node){
-			"rules":     func(n document.Node) { file.Rules = p.rules(n) },
-			"exclude":   func(n document.Node) { file.Exclude = p.globs(n) },
-			"flags":     func(n document.Node) { file.flags = p.flags(n, known.Flags, nil) },
-			"overrides": func(n document.Node) { file.Overrides = p.overrides(n) },
+			"rules":        func(n document.Node) { file.Rules = p.rules(n) },
+			"exclude":      func(n document.Node) { file.Exclude = p.globs(n) },
+			"flags":        func(n document.Node) { file.flags = p.flags(n, known.Flags, nil) },
+			"environments": func(n document.Node) { file.Environments = p.environments(n) },
+			"overrides":    func(n document.Node) { file.Overrides = p.overrides(n) },
 		})
 	}
 	return file, errors.Join(p.errs...)
@@ -178,7 +179,7 @@ func (p *parser) refuseFlag(key document.Node, known, overrideKeys []string) {
 	switch name := key.Text(); {
 	case slices.Contains(overrideKeys, name):
 		p.fail(key, misplaced, name, "up one level, into the override")
-	case slices.Contains([]string{"rules", "exclude", "overrides"}, name):
+	case slices.Contains([]string{"rules", "exclude", "environments", "overrides"}, name):
 		p.fail(key, misplaced, name, "to the top level of the file")
 	default:
 		p.fail(key, "flag %q cannot be set here: %s", name, flagAdvice(name, known))

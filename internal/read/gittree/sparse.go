@@ -115,3 +115,8 @@ func (t *Tree) setOmittedAside(c *Changes) {
 	c.Files = slices.DeleteFunc(c.Files, t.Omits)
 	maps.DeleteFunc(c.RenamedFrom, func(to, from string) bool { return t.omitted[to] || t.omitted[from] })
 }
+
+// IsSparse reports whether the work tree with some top, which may be "", is a sparse checkout.
+func IsSparse(ctx context.Context, top string) bool {
+	return top != "" && (&Tree{runner: runner{root: top}}).isEnabled(ctx, "core.sparseCheckout")
+}

@@ -1,15 +1,15 @@
 package skim
 
-// MayLendRoutes reports whether a text may say how requests reach the clusters of other files. A bootstrap without CDS uses only its own.
-func MayLendRoutes(text []byte) bool {
-	switch {
-	case HasCDS(text):
-		return true
-	case ContainsAny(text, "static_resources", "staticResources"):
-		return false
+// MayRoute reports whether a text may say how requests reach the clusters of other files. A bootstrap without a config source uses
+// only its own.
+func MayRoute(text []byte) bool {
+	if ContainsAny(text, "static_resources", "staticResources", "dynamic_resources", "dynamicResources") {
+		return ContainsAny(text, "cds_config", "cdsConfig", "lds_config", "ldsConfig", "route_config_name", "routeConfigName")
 	}
 	return ContainsAny(text, "virtual_hosts", "virtualHosts", "filter_chain", "ilterChain", "api_listener", "apiListener", "clusters.aggregate")
 }
 
-// HasCDS reports whether a text has a source of dynamic clusters.
-func HasCDS(text []byte) bool { return ContainsAny(text, "cds_config", "cdsConfig") }
+// MayHaveResources reports whether a text has a part of any word that Envoy's resources or bootstraps cannot do without.
+func MayHaveResources(text []byte) bool {
+	return ContainsAny(text, "luster", "ds_config", "dsConfig", "irtual_hosts", "irtualHosts", "istener", "ilter_chain", "ilterChain", "lb_policy", "connect_timeout")
+}

@@ -48,3 +48,28 @@ func ContainsWord(text []byte, word string) bool {
 	}
 	return false
 }
+
+// HasConfigSource reports whether a file may get resources from another file or from a server.
+func HasConfigSource(name string, text []byte) bool {
+	return path.Ext(name) == ".pb" || ContainsAny(text, "ds_config", "dsConfig", "_source", "onfigSource", "eds_cluster_config", "edsClusterConfig")
+}
+
+// HasAnyWord is ContainsWord for some words, of which there can be thousands.
+func HasAnyWord(text []byte, words map[string]bool) bool {
+	const few = 16
+	if len(words) > few {
+		for word := range bytes.FieldsFuncSeq(text, IsSeparator) {
+			if words[string(word)] {
+				return true
+			}
+		}
+		return false
+	}
+
+	for word := range words {
+		if ContainsWord(text, word) {
+			return true
+		}
+	}
+	return false
+}

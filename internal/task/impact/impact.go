@@ -25,8 +25,7 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 	files.AddWarnings(report, after, withoutShownErrors(report, warnings))
 	report.Restorer = placeholderRestorer(before, after)
 
-	variants := after.Workspace.VariantNotes(after.Files)
-	report.Notes = slices.Concat(report.Notes, variants, omittedNotes(o.Checkout))
+	report.Notes = slices.Concat(report.Notes, after.Variants, omittedNotes(o.Checkout))
 
 	was, now := before.Workspace.Renderings(), after.Workspace.Renderings()
 	for _, r := range report.All() {
@@ -94,13 +93,6 @@ func hideSecretSummaries(c *match.Comparison) {
 			}
 		}
 	}
-}
-
-// dropUnnamed removes the unchanged assignments and old errors outside the compared paths from the report.
-func dropUnnamed(c *match.Comparison) {
-	c.Report.Results = slices.DeleteFunc(c.Report.Results, func(r *result.Result) bool { return r.Same() && c.New.Unnamed[r.NewFile] })
-	c.Report.SetAside = slices.DeleteFunc(c.Report.SetAside, func(e result.SharedError) bool { return c.New.Unnamed[e.File] })
-	c.Report.Notes = slices.DeleteFunc(c.Report.Notes, func(n diag.Note) bool { return c.Old.Unnamed[n.File] || c.New.Unnamed[n.File] })
 }
 
 // withoutShownErrors leaves out the errors in Istio's objects, such as an empty subset, if the report shows requests failing.

@@ -219,7 +219,7 @@ func TestFiles(t *testing.T) {
 		{"EDS file renamed alone", deployed("xds/a.yaml", "a.yaml"), deployed("xds/a.yaml", "b.yaml"), "missing-file:e.yaml"},
 		{"EDS file renamed with its path", deployed("xds/a.yaml", "a.yaml"), deployed("xds/b.yaml", "b.yaml"), "passes"},
 		{"EDS path in another directory", deployed("xds/a.yaml", "a.yaml"), deployed("sdx/a.yaml", "a.yaml"), "eds_cluster_config:a"},
-		{"EDS file moved alone", deployed("a.yaml", "a.yaml"), deployed("a.yaml", "xds/a.yaml"), "mount:a.yaml"},
+		{"EDS file moved alone", deployed("a.yaml", "a.yaml"), deployed("a.yaml", "xds/a.yaml"), "missing-file:e.yaml"},
 		{"EDS file that was never found", deployed("xds/a.yaml", "b.yaml"), deployed("xds/a.yaml", "c.yaml"), "same"},
 		{"last unhealthy host removed", with("health_status: UNHEALTHY"), fileSet{"a.yaml": strings.Replace(assignment, endpoint, "", 1)}, "failures:a, moves 100%"},
 		{"label gone without a cluster", labelled("version: v1"), labelled("version: v2"), "removed:a"},

@@ -85,7 +85,7 @@ func TestHostsMayComeBeforeRoutes(t *testing.T) {
 	})
 }
 
-func TestChangeForAnUnlinkedProxy(t *testing.T) {
+func TestChangeForADistantProxy(t *testing.T) {
 	t.Parallel()
 	site := func(hosts ...string) fileSet {
 		f := webOf("", hosts...)
@@ -97,8 +97,8 @@ func TestChangeForAnUnlinkedProxy(t *testing.T) {
 		{"added", before, site("1", "2", "3"+drained, "4"), "pass x0.67"},
 		{"replaced", before, site("1", "4"), "pass x1"},
 		{"restored", before, site("1", "2", "3"), "pass x0.67"},
-		{"removed", before, site("1"), "review not-compared x2"},
-		{"degraded", before, site("1 health_status: DEGRADED", "2 health_status: DEGRADED"), "review not-compared x1"},
-		{"replaced with other labels", before, site("1", "4"+version("b")), "review not-compared x1"},
+		{"removed", before, site("1"), "pass x2"},
+		{"degraded", before, site("1 health_status: DEGRADED", "2 health_status: DEGRADED"), "pass x1"},
+		{"replaced with other labels", before, site("1", "4"+version("b")), "pass x1"},
 	})
 }

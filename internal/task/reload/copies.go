@@ -76,7 +76,7 @@ func isNamedAfter(file, original string) bool {
 	return filepath.Dir(file) == filepath.Dir(original) && stem(file) != stem(original) && strings.Contains(stem(file), stem(original))
 }
 
-// chooseCluster picks among the clusters that ask for an assignment but differ, so that the workspace used none of them.
+// chooseCluster picks among the clusters that ask for an assignment but differ.
 // It returns the one in the file that is in use, or in the file after which all others are named, or else nil.
 func chooseCluster(candidates []*eds.Cluster, inUse string) *eds.Cluster {
 	if i := slices.IndexFunc(candidates, func(c *eds.Cluster) bool { return c.File == inUse }); i >= 0 {
@@ -132,4 +132,34 @@ func (r *round) isCopy(o offer) bool {
 
 	wasDuplicate := r.source.kept[inFile(o.name, o.file)].duplicate
 	return wasDuplicate || proto.Equal(o.assignment.Message, old.Message)
+}
+
+// withoutRivals keeps one of the versions of a cluster that were paired with an assignment. If chooseCluster finds none, the
+// assignment is left without a cluster.
+func (r *round) withoutRivals(resources []*eds.Resource) []*eds.Resource {
+	type use struct {
+		resource   *eds.Resource // unless it is paired by name
+		assignment proto.Message
+		cluster    string
+	}
+	useOf := func(res *eds.Resource) use {
+		if res.NamedBy == nil || res.Followed {
+			return use{resource: res}
+		}
+		return use{assignment: res.Assignment, cluster: res.ClusterName()}
+	}
+
+	return grouping.Map(grouping.By(resources, useOf), func(rivals []*eds.Resource) *eds.Resource {
+		if len(rivals) == 1 {
+			return rivals[0]
+		}
+		clusters := grouping.Map(rivals, func(res *eds.Resource) *eds.Cluster { return res.Cluster })
+		if i := slices.Index(clusters, chooseCluster(clusters, r.source.good[rivals[0].Name].clusterFile)); i >= 0 {
+			return rivals[i]
+		}
+
+		alone := new(*rivals[0])
+		alone.Cluster, alone.NamedBy, alone.Bootstrap = nil, nil, nil
+		return alone
+	})
 }

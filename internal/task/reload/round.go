@@ -164,7 +164,7 @@ func (r *round) take(loaded *eds.File) {
 	label := ""   // under which the first part without a name is reported
 	whole := true // everything could be read
 
-	for _, res := range servable(loaded) {
+	for _, res := range r.withoutRivals(servable(loaded)) {
 		res = oldapi.AsV3(res) // each client gets the type that it asks for
 		name := res.Assignment.GetClusterName()
 		a := r.withCluster(res, file)

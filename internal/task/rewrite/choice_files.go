@@ -87,7 +87,7 @@ func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (
 		return chosen, warnings, err
 	}
 
-	if err := s.refuseVariants(s.Workspace.Variants(loaded), selectors); err != nil {
+	if err := s.refuseVariants(s.Workspace.Variants(ctx, loaded), selectors); err != nil {
 		return Chosen{}, warnings, err
 	}
 	matched, settled, err := c.matchAmong(s, slices.Concat(inline, distinctAssignments(loaded)), selectors)

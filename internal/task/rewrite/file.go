@@ -26,6 +26,8 @@ type File struct {
 	*workspace.File
 	// HasNeighbours is set if other files supply the clusters of its assignments.
 	HasNeighbours bool
+	// Uses says how the other files of its project use it.
+	Uses workspace.Uses
 
 	ws         *workspace.Workspace
 	in         *input.File

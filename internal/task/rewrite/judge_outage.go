@@ -108,9 +108,14 @@ func (f *File) removedCluster(pairs []versions, after *eds.File) *Refusal {
 	return nil
 }
 
-// emptyDestination refuses a shift of routes to a cluster without a host in service, if the file has or loads its hosts.
+// emptyDestination refuses a shift of routes to a cluster without a host in service.
 func (f *File) emptyDestination(after *eds.File) *Refusal {
-	for _, r := range after.Used() {
+	destinations := after.Used()
+	for _, cluster := range f.gaining {
+		destinations = append(destinations, where(f.Uses.DestinationsOf(f.Name, cluster), func(r *eds.Resource) bool { return r.File != f.Name })...)
+	}
+
+	for _, r := range destinations {
 		gains := r.Cluster != nil && slices.Contains(f.gaining, r.ClusterName())
 		if gains && r.Kind() == eds.KindAssignment && !hasUnusedHosts(r) && !hostload.MayHaveHostInService(r.Assignment) {
 			reason := fmt.Sprintf("requests would move to the cluster %q, which has no host in service", r.ClusterName())

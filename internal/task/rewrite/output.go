@@ -31,18 +31,20 @@ func OpenOutputs(ctx context.Context, c workspace.Config, contents map[string][]
 		}
 	}
 	slices.SortFunc(replaced, func(a, b *workspace.File) int { return cmp.Compare(a.Name, b.Name) })
-	nearby, err := loadedby.Neighbours(ctx, c.PathMap, contents, replaced)
+	nearby, err := loadedby.Neighbours(ctx, c, contents)
 	if err != nil {
 		return nil, err
 	}
 
-	uses, referrers := workspace.UsesIn(nearby.Files), loadedby.ReferrersIn(nearby.Files)
+	// The clusters of the old versions count too, because the new ones may lack their names.
+	before := ws.Around(ctx, grouping.Map(replaced, func(f *workspace.File) string { return f.Name }))
+	uses, referrers := workspace.UsesIn(slices.Concat(nearby.Files, before.Files)), loadedby.ReferrersIn(nearby.Files)
 	files := map[string]*File{}
 	for name := range contents {
 		f := &File{ws: ws.WithClustersFor(name, uses), referrer: referrers[workspace.AbsPath(name)], isOutput: true, withRoutes: true}
 		f.File = &workspace.File{File: &eds.File{Name: name}, Profile: c.ProfileFor(name), Named: true}
 		if name != input.Stdin {
-			f.Profile = ws.Unwritten(name).Profile
+			f.Profile = ws.Unwritten(ctx, name).Profile
 		}
 		files[name] = f
 	}

@@ -65,12 +65,9 @@ func (s *Scope) RoutedName(ctx context.Context, name string) string {
 	return users[0]
 }
 
-// Neighbours returns the files around the chosen ones, which may have their clusters.
+// Neighbours links the chosen files with the other inputs, and with their project.
 func (s *Scope) Neighbours(ctx context.Context, chosen []*input.File) workspace.Neighbourhood {
-	if len(chosen) == 1 && chosen[0].Named {
-		return s.Workspace.Neighbours(ctx, chosen[0].Name)
-	}
-	return s.Workspace.NeighboursAmong(ctx, s.Loaded, fileNames(chosen)...)
+	return s.Workspace.AroundAmong(ctx, fileNames(chosen), s.Paths, s.Inputs)
 }
 
 // ContextNotes names the files that supply clusters although the path does not include them.
@@ -101,4 +98,12 @@ func (s *Scope) includes(name string) bool {
 		s.inputPaths = grouping.Set(fileNames(s.Inputs), workspace.AbsPath)
 	}
 	return s.inputPaths[workspace.AbsPath(name)]
+}
+
+// Linked returns the files that show how the chosen ones are used.
+func (s *Scope) Linked(nearby workspace.Neighbourhood) []*workspace.File {
+	if len(nearby.Files) == 0 {
+		return s.Loaded
+	}
+	return nearby.Files
 }

@@ -17,9 +17,7 @@ type Unapplied struct {
 
 // assignments links a version of the file and returns its assignments, once for each cluster that uses them.
 func (f *File) assignments(version *eds.File) []*workspace.Assignment {
-	linked := &workspace.File{File: new(*version)}
-	workspace.Link([]*workspace.File{linked})
-	linked.Deployments.BorrowRoutes(f.ws.ClusterDeployments)
+	linked := f.ws.LinkVersion(version)
 
 	var all []*workspace.Assignment
 	for _, r := range linked.Used() {

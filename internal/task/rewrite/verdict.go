@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/load/edsfile"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -88,7 +87,7 @@ func (f *File) Judge(r *Report, p Proposal) Verdict {
 
 // isCopyOf reports whether the cluster of an assignment reads another file, and so does not miss it in this one.
 func (f *File) isCopyOf(a *workspace.Assignment) bool {
-	return f.referrer == nil && !a.Embedded && a.Cluster != nil && a.Cluster.File != f.Name && edsfile.ReadsOther(a.Resource, f.Name)
+	return f.referrer == nil && !a.Embedded && a.Cluster != nil && a.Cluster.File != f.Name && workspace.ReadsOtherFile(a.Resource, f.Name)
 }
 
 // warningCodes are for the refusals that were overridden, and of which no finding or other warning tells.

@@ -87,7 +87,7 @@ func (c *Comparer) recordSubsets(r *result.Result, u *update, groups []measure.H
 		r.LoadGap = cmp.Or(r.LoadGap, result.GapLabels)
 	}
 
-	comparesRoutes := c.ComparesAll() && !isHiddenFromRoutes(u.NewUse)
+	comparesRoutes := c.ComparesAll() && !u.NewUse.Deployment.IsHiddenFromRoutes(u.New) && u.subsets != routesNearby
 	filterChooses := slices.ContainsFunc(u.routes.now.Routes, route.Selection.FilterMayChooseSubset)
 	u.regrouped = map[string]bool{}
 	for _, g := range groups {
@@ -100,7 +100,7 @@ func (c *Comparer) recordSubsets(r *result.Result, u *update, groups []measure.H
 		if g.Origin == measure.Labels { // beside routed subsets it may get no requests at all, so only its load and its loss count
 			isUnshown = u.isJudgedByLabels || filterChooses && u.regrouped[g.Subset]
 		}
-		if isUnshown && u.subsets != routesNearby { // with such routes, every change has a review already
+		if isUnshown {
 			r.Subsets = append(r.Subsets, result.SubsetTraffic{Name: g.Subset, Traffic: g.Traffic})
 		}
 	}
@@ -112,7 +112,7 @@ func (c *Comparer) staysIdle(u *update) bool {
 	if c.Generated || !isIdle(c.New, u.NewUse) || !isIdle(c.Old, u.OldUse) {
 		return false
 	}
-	return !c.leavesPaths() && !c.New.HasUnlinkedProxy(u.New)
+	return !c.leavesPaths() && len(c.New.LeftOut(u.New)) == 0
 }
 
 // isIdle is false if the side lacks the proxy that lent the cluster, or has a template that may hold another route.

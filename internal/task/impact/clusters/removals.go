@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
@@ -24,14 +25,21 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 	}
 
 	successor := proxies.New
-	if awaiting := proxyAwaiting(c.New, removed, c.Old); awaiting != nil || c.Old.HasFolderCluster(removed) {
+	if awaiting := c.proxyAwaiting(removed); awaiting != nil || c.Old.HasUnnamedCluster(removed) {
 		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
 	}
 
+	starved := c.environmentsLeftWithout(removed)
 	switch name := side.ClusterOf(removed).GetName(); {
+	case len(starved) > 0:
+		message := result.TheSubject + " is removed, but it is still in use in " + phrase.List(starved, phrase.Few)
+		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message))
 	case c.wasRival(removed):
 		message := result.TheSubject + " is removed from one ConfigMap, and now comes from another with the same key"
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("the remaining version is the right one"))
+	case c.keepsOtherHosts(removed):
+		message := result.TheSubject + " is removed, and its cluster keeps the one in another file"
+		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("no proxy gets the removed version"))
 	case successor != nil && successor.Uses(name):
 		message := result.TheSubject + " is removed, but it is still in use"
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).CausedBy(successor.RemovalOf(name)))

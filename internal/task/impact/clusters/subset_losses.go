@@ -57,10 +57,9 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 		return nil, nil
 	}
 
-	compared, lacksOwnRoutes := c.ComparedFlows, false
-	if isHiddenFromRoutes(u.NewUse) { // only the routes of other hosts are skipped
-		meeting := routes.Meet(u.New)
-		compared, lacksOwnRoutes = meeting.Unmet(), len(meeting.Used) == 0 && len(meeting.Others) > 0
+	compared := c.ComparedFlows
+	if u.NewUse.Deployment.IsHiddenFromRoutes(u.New) {
+		compared = nil
 	}
 	harms, err := u.routeHarms(compared, &c.HostLabels)
 	if err != nil {
@@ -68,7 +67,8 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 	}
 
 	showsSubsets := func(s route.Selection) bool { return s.HasMatch() && compared[s.ID()] }
-	if u.routes.areLent || !slices.ContainsFunc(routes.Routes, showsSubsets) {
+	hasOpenLabels := len(hostload.OpenLabels(u.Old, routes.Matches...)) > 0 // the routes then seem to fail in both versions
+	if u.routes.areLent || hasOpenLabels || !slices.ContainsFunc(routes.Routes, showsSubsets) {
 		pooled, err := u.poolHarms()
 		if err != nil {
 			return nil, err
@@ -78,7 +78,7 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 
 	knowsSelections := u.routes.showAllRequests() && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
 	skipsRoutes := !c.ComparesAll() && !knowsSelections
-	if skipsRoutes || lacksOwnRoutes || u.mayHaveOtherRequests() {
+	if skipsRoutes || u.mayHaveOtherRequests() {
 		emptied, err := u.emptiedSubsetHarms()
 		if err != nil {
 			return nil, err

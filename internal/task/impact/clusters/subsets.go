@@ -47,9 +47,9 @@ func (c *Comparer) subsetRoutesOf(u *update) *subsetRoutes {
 		return nil
 	}
 
-	oldProxy, newProxy := u.routeOwners()
-	was := route.SelectedIn(oldProxy, u.Routed.Old, u.before)
-	now := route.SelectedIn(newProxy, u.Routed.New, u.after)
+	oldOwner, newOwner := u.routeOwners()
+	was := route.SelectedIn(oldOwner.proxy, oldOwner.hosts, u.before)
+	now := route.SelectedIn(newOwner.proxy, newOwner.hosts, u.after)
 	reportsRemovedRoutes := c.BothWhole() && c.ComparesAll()
 	if was.AreKnown() && !now.AreKnown() && !reportsRemovedRoutes {
 		return &subsetRoutes{was: was, now: was, areLent: true}
@@ -57,11 +57,17 @@ func (c *Comparer) subsetRoutesOf(u *update) *subsetRoutes {
 	return &subsetRoutes{was: was, now: now}
 }
 
-// routeOwners returns the deployments whose routes lead to each version. If --cluster has several environments, the version that
-// one of them loads shows which is meant for its copy too.
-func (u *update) routeOwners() (was, now *deployment.Deployment) {
-	was, now = u.OldUse.Deployment, u.NewUse.Deployment
-	loadsOld, loadsNew := was.IsLoadedByLender(u.Old), now.IsLoadedByLender(u.New)
+// routeOwner is a version of an assignment, with the deployment that knows its routes.
+type routeOwner struct {
+	proxy *deployment.Deployment
+	hosts *eds.Resource
+}
+
+// routeOwners says whose routes lead to each version. If --cluster has several environments, the version that one of them loads
+// shows which is meant for its copy too.
+func (u *update) routeOwners() (was, now routeOwner) {
+	was, now = routeOwner{u.OldUse.Deployment, u.Routed.Old}, routeOwner{u.NewUse.Deployment, u.Routed.New}
+	loadsOld, loadsNew := was.proxy.IsLoadedByLender(u.Old), now.proxy.IsLoadedByLender(u.New)
 	switch {
 	case loadsOld && !loadsNew && !u.NewUse.HasOwnCluster():
 		return was, was
@@ -137,7 +143,7 @@ func proxiesUsing(s *side.Index, a *workspace.Assignment, cluster string) []*sid
 
 	var users []*deployment.Deployment
 	if cluster == a.ClusterName() {
-		users = a.Deployment.UsersOfHosts(a.Resource)
+		users = a.Deployment.RoutingOf(a.Resource).Users
 	} else {
 		users = a.Deployment.UsersOf(cluster)
 	}
@@ -150,7 +156,7 @@ func proxiesUsing(s *side.Index, a *workspace.Assignment, cluster string) []*sid
 func (u *update) applySubsets(r *result.Result) {
 	switch u.subsets {
 	case allRoutes: // the routes show the effect
-		r.Traffic = slices.DeleteFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && result.IsAccepted(&t) })
+		dropEnvoyTraffic(r)
 	case subsetsUnknown:
 		u.isJudgedByLabels = r.ChangesOnlyMembers() && u.labelsShowAllSubsets()
 		if !u.isJudgedByLabels {
@@ -159,9 +165,13 @@ func (u *update) applySubsets(r *result.Result) {
 		r.AddNotes(diag.Notef("subsets-unknown",
 			"no route in the input says which subsets requests select; use --metadata-match KEY=VALUE").About(r.Name))
 	case routesNearby:
-		markNotComputed(r)
-		const text = "the routes that select its subsets are not compared; compare the directories or the whole proxy, or use --metadata-match KEY=VALUE"
-		r.AddNotes(diag.Notef("subsets-unknown", text).About(r.Name))
+		if !slices.ContainsFunc(u.routes.was.Matches, func(labels map[string]any) bool { return len(labels) == 0 }) {
+			dropEnvoyTraffic(r)
+		}
 	case noSubsets, someRoutes:
 	}
+}
+
+func dropEnvoyTraffic(r *result.Result) {
+	r.Traffic = slices.DeleteFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && result.IsAccepted(&t) })
 }

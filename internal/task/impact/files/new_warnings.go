@@ -102,7 +102,7 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 		if c.Generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
 			continue
 		}
-		isHarmful := subscription.IsCutOff(f) || !match.IncludesEnvoy(match.ClientsOfFiles(p)) && harmsGRPC(&f)
+		isHarmful := subscription.IsCutOff(f) || isEmptySubset(&f) && f.FailsRequests || !match.IncludesEnvoy(match.ClientsOfFiles(p)) && harmsGRPC(&f)
 		warnings = append(warnings, result.Warning{Finding: f, About: resourceOf(p.New, &f), Harmful: isHarmful})
 	}
 	return warnings
@@ -149,7 +149,8 @@ func countUnweighted(r *eds.Resource) (count int) {
 // needsReason is false for a cluster whose removal is reported already. In what istiod generates, the only warning that the
 // user can act on is a missing cluster in a listener, which an EnvoyFilter can name.
 func (c *Comparer) needsReason(f *diag.Finding, about *eds.Resource) bool {
-	if f.Rule == "destination-without-hosts" && f.Path.String() == "endpoints" { // package clusters judges an emptied subset
+	showsHarm := func(r *result.Result) bool { return r.SubsetHarm != nil && isAbout(r, about) }
+	if isEmptySubset(f) && slices.ContainsFunc(c.Report.Results, showsHarm) {
 		return false
 	}
 	isIdleCluster := func(r *result.Result) bool { return r.IsIdle && isAbout(r, about) }
@@ -164,6 +165,11 @@ func (c *Comparer) needsReason(f *diag.Finding, about *eds.Resource) bool {
 	}
 	removed := slices.ContainsFunc(c.Report.Results, func(r *result.Result) bool { return slices.ContainsFunc(r.Reasons, isRemoval) })
 	return !removed && !slices.Contains(c.Old.OutsideClusters, f.MissingCluster)
+}
+
+// isEmptySubset reports whether a finding at an assignment says that a route selects none of its hosts.
+func isEmptySubset(f *diag.Finding) bool {
+	return f.Rule == "destination-without-hosts" && f.Path.String() == "endpoints"
 }
 
 // resourceOf returns the assignment or cluster that a finding is about, or nil.

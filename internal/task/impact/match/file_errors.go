@@ -17,6 +17,9 @@ import (
 func errorsOf(file *workspace.File, report validate.Report, client diag.Client) []diag.Finding {
 	var deciding, others []diag.Finding
 	for _, f := range report.Findings {
+		if f.ResourceIndex < 0 {
+			continue
+		}
 		verdict := report.Resources[f.ResourceIndex].Verdicts[client]
 		isRefused := verdict.Kind == diag.Rejected || verdict.Kind == diag.Crashes
 		switch {

@@ -258,7 +258,7 @@ func (c *chainComparison) servedEdits(targets []simulate.Target) (names []string
 			continue
 		}
 
-		ok = c.Old.HasFolderCluster(was) || c.New.HasFolderCluster(now)
+		ok = c.Old.HasUnnamedCluster(was) || c.New.HasUnnamedCluster(now)
 		if !ok {
 			return nil, false
 		}

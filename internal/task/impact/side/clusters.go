@@ -37,8 +37,8 @@ func LacksEDS(r *eds.Resource) bool {
 // IsPairedByName reports whether only a name links an assignment to its cluster.
 func IsPairedByName(r *eds.Resource) bool { return r.NamedBy != nil && !r.Followed }
 
-// HasFolderCluster reports whether the cluster of an assignment was found by name, outside the compared paths.
-func (s *Index) HasFolderCluster(r *eds.Resource) bool {
+// HasUnnamedCluster reports whether the cluster of an assignment was found by name, outside the compared paths.
+func (s *Index) HasUnnamedCluster(r *eds.Resource) bool {
 	return IsPairedByName(r) && s.Unnamed[r.Cluster.File]
 }
 

@@ -1,0 +1,144 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+)
+
+// This file pairs the files that the settings list.
+
+// isListed reports whether an environment has an item, or the file that loads it. i may be nil.
+func (i *item) isListed() bool { return i == nil || len(i.at.Listings)+len(i.root.Listings) > 0 }
+
+// member is an item of an environment.
+type member struct {
+	*item
+	layer int
+}
+
+func (x *index) pairEnvironments() pairs {
+	environments := map[string][]member{}
+	all := pairs{replaced: map[*item]bool{}}
+	for _, i := range x.items {
+		layers := map[string]int{}
+		for _, l := range slices.Concat(i.root.Listings, i.at.Listings) {
+			layers[l.Environment] = max(layers[l.Environment], l.Layer)
+		}
+		for name, layer := range layers {
+			environments[name] = append(environments[name], member{i, layer})
+			all.replaced[i] = true
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(environments)) {
+		items := deployed(environments[name])
+		for _, i := range items {
+			delete(all.replaced, i.original)
+		}
+		all.addDeclared(infer(items, false), name)
+	}
+	return all
+}
+
+// deployed returns copies of the members that no later one replaces. They all have one position, so that nothing is inferred.
+func deployed(members []member) []*item {
+	together := newPosition(Place{IsArgument: true})
+	copies := map[*item]*item{}
+	copyOf := func(i *item) *item {
+		c := new(*i)
+		c.at = new(*together)
+		c.at.namespace = i.at.namespace
+		return c
+	}
+
+	hasBootstrap := map[int]bool{}
+	latest := map[identity][]member{} // the served ones
+	for _, m := range members {
+		hasBootstrap[m.layer] = hasBootstrap[m.layer] || m.kind == proxyKind
+		if id := (identity{m.kind, m.name}); m.isServed() {
+			latest[id] = append(slices.DeleteFunc(latest[id], func(other member) bool { return other.layer < m.layer }), m)
+			latest[id] = slices.DeleteFunc(latest[id], func(other member) bool { return other.layer < latest[id][0].layer })
+		}
+	}
+
+	var items []*item
+	for _, m := range members {
+		successors := where(latest[identity{m.kind, m.name}], func(later member) bool {
+			return later.layer > m.layer && (m.isServed() || m.isInOwnFile() && !hasBootstrap[later.layer])
+		})
+		if len(successors) == 0 {
+			copies[m.item] = copyOf(m.item)
+			items = append(items, copies[m.item])
+		}
+		for _, later := range where(successors, func(member) bool { return !m.isServed() }) {
+			standIn := copyOf(later.item)
+			standIn.home, standIn.root, standIn.isLoaded, standIn.loader = m.home, m.root, m.isLoaded, m.loader
+			items = append(items, standIn)
+		}
+	}
+
+	for _, i := range items {
+		i.home, i.loader = copies[i.home], copies[i.loader]
+		i.isLoaded = i.isLoaded && (i.kind != hostsKind || i.loader != nil) // the successor of its cluster can take it
+	}
+	return items
+}
+
+// isInOwnFile reports whether a reference leads to an item, as opposed to its being a part of its bootstrap or cluster.
+func (i *item) isInOwnFile() bool {
+	if i.kind == hostsKind {
+		return i.loader != nil && i.loader.file != i.file
+	}
+	return i.home != nil && i.home.file != i.file || i.isLoaded
+}
+
+// addDeclared adds the pairs of an environment, which are between the copies of deployed.
+func (all *pairs) addDeclared(own pairs, environment string) {
+	declared := deployment.Evidence{Origin: deployment.Declared, Environment: environment}
+	original := func(u use) use {
+		restored := use{cluster: u.cluster.original, Evidence: declared}
+		if u.hosts != nil {
+			restored.hosts = u.hosts.original
+		}
+		if u.hosts == nil || restored.hosts.loader == restored.cluster {
+			restored.Evidence = deployment.Evidence{}
+		}
+		return restored
+	}
+
+	all.uses = append(all.uses, grouping.Map(own.uses, original)...)
+	for _, r := range own.requests {
+		all.requests = append(all.requests, request{r.listener.original, r.routes.original, declared})
+	}
+	for _, l := range own.links {
+		all.links = append(all.links, link{l.routes.original, original(l.use), declared})
+	}
+}
+
+// addUnlisted adds the inferred pairs that have an unlisted file, so that a new directory is not left unchecked. A replaced
+// assignment keeps its cluster, but no routes.
+func (all *pairs) addUnlisted(inferred pairs) {
+	isListed := func(u use) bool { return u.cluster.isListed() && u.hosts.isListed() }
+	hasRoutes := map[[2]*item]bool{}
+	for _, l := range inferred.links {
+		if !isListed(l.use) || !l.routes.isListed() {
+			all.links = append(all.links, l)
+			hasRoutes[[2]*item{l.cluster, l.hosts}] = true
+			delete(all.replaced, l.routes)
+			delete(all.replaced, l.hosts)
+		}
+	}
+	for _, u := range inferred.uses {
+		if !isListed(u) || hasRoutes[[2]*item{u.cluster, u.hosts}] || all.replaced[u.hosts] || u.Origin == deployment.Reference {
+			all.uses = append(all.uses, u)
+		}
+	}
+	for _, r := range inferred.requests {
+		if !r.listener.isListed() || !r.routes.isListed() {
+			all.requests = append(all.requests, r)
+		}
+	}
+}

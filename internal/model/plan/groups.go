@@ -1,0 +1,219 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// This file sorts the served resources into proxies. That decides how reports divide them, and not what is checked against what.
+// They join the nearest bootstrap that asks for them, or else the other files of their directory, as long as no name gets a second
+// meaning there.
+
+// grouper places the served items.
+type grouper struct {
+	homes  map[proto.Message]deployment.Home
+	claims map[deployment.Group]claims
+
+	routesOf   map[*item][]*item // of each listener
+	requesters map[*item][]*item // the reverse
+	targets    map[*item]claims
+}
+
+// claims says what some names mean. Those of hostsKind are the names of clusters as routes use them.
+type claims map[identity]string
+
+// unit is the served items of one kind in one file, or in one of its documents.
+type unit struct {
+	items     []*item
+	receivers []*item // the nearest bootstraps that ask for them
+	near      nearness
+}
+
+// group adds the homes to some links.
+func (x *index) group(all pairs, links *deployment.Links) {
+	if !slices.ContainsFunc(x.items, func(i *item) bool { return i.isServed() && i.kind != hostsKind }) {
+		return
+	}
+
+	g := newGrouper(all)
+	for _, i := range x.openItems() {
+		if i.home != nil {
+			g.claim(deployment.Group{Bootstrap: i.home.bootstrap}, g.claimsOf(i))
+		}
+	}
+
+	for _, u := range x.unitsOf(clusterKind) {
+		g.place(u.items, u.receivers)
+	}
+
+	hasServedListeners := map[*eds.Bootstrap]bool{}
+	withListeners := map[string]deployment.Group{} // by directory
+	for _, u := range x.unitsOf(listenerKind) {
+		joined := g.place(u.items, u.receivers)
+		if _, isKnown := withListeners[u.items[0].at.directory]; !isKnown {
+			withListeners[u.items[0].at.directory] = joined
+		}
+		for _, proxy := range u.receivers {
+			hasServedListeners[proxy.bootstrap] = true
+		}
+	}
+	for _, l := range all.links {
+		if l.routes.kind == listenerKind && l.routes.home == nil && l.cluster.home != nil {
+			hasServedListeners[l.cluster.home.bootstrap] = true
+		}
+	}
+
+	routes := where(ofKind(x.items, routesKind), func(r *item) bool { return r.home == nil })
+	slices.SortStableFunc(routes, func(a, b *item) int {
+		return cmp.Or(cmp.Compare(len(g.requesters[b]), len(g.requesters[a])), comparePreference(a, b))
+	})
+	for _, r := range routes {
+		g.placeRoutes(r, withListeners)
+	}
+
+	links.Homes, links.HasServedListeners, links.HomesOfEmpty = g.homes, hasServedListeners, map[string]deployment.Group{}
+	for _, file := range x.empty {
+		at := x.positionOf(file)
+		links.HomesOfEmpty[file] = cmp.Or(withListeners[at.directory], directoryGroup(at))
+	}
+}
+
+func newGrouper(all pairs) *grouper {
+	g := &grouper{
+		homes: map[proto.Message]deployment.Home{}, claims: map[deployment.Group]claims{},
+		routesOf: map[*item][]*item{}, requesters: map[*item][]*item{}, targets: map[*item]claims{},
+	}
+	for _, r := range all.preferredRequests() {
+		if !slices.ContainsFunc(g.routesOf[r.listener], func(other *item) bool { return other.name == r.routes.name }) {
+			g.routesOf[r.listener] = append(g.routesOf[r.listener], r.routes)
+			g.requesters[r.routes] = append(g.requesters[r.routes], r.listener)
+		}
+	}
+
+	for _, links := range grouping.By(all.links, func(l link) target { return target{l.routes, l.cluster.name} }) {
+		routes := links[0].routes
+		if g.targets[routes] == nil {
+			g.targets[routes] = claims{}
+		}
+		ends := slices.Sorted(slices.Values(grouping.Map(links, func(l link) int { return l.end().order })))
+		g.targets[routes][identity{hostsKind, links[0].cluster.name}] = fmt.Sprint(slices.Compact(ends))
+	}
+	return g
+}
+
+// unitsOf returns the served items of a kind. Those that are nearest to their bootstrap come first.
+func (x *index) unitsOf(k kind) []unit {
+	// A gRPC client asks for clusters too, so they are no Envoy's if its listener is nearer.
+	askers := newFinder(where(x.items, func(i *item) bool {
+		return k == clusterKind && (i.asksClusters || i.isAPIListener) || k == listenerKind && i.asksListeners
+	}))
+
+	served := where(ofKind(x.items, k), (*item).isServed)
+	units := grouping.Map(grouping.By(served, func(i *item) string { return i.at.areas[len(i.at.areas)-1] }), func(items []*item) unit {
+		first := items[0]
+		near, found := askers.nearest(first, func(asker *item) bool { return canPair(asker, first) && mayShareEnvironment(asker, first) })
+		found = where(found, func(asker *item) bool { return asker.kind == proxyKind && !first.isAPIListener })
+		slices.SortStableFunc(found, comparePreference)
+		return unit{items, found, near}
+	})
+	slices.SortStableFunc(units, func(a, b unit) int { return cmp.Or(b.near.compare(a.near), comparePreference(a.items[0], b.items[0])) })
+	return units
+}
+
+// mayShareEnvironment is false for two items that are listed only in different environments.
+func mayShareEnvironment(a, b *item) bool {
+	environments := grouping.Set(b.root.Listings, func(l Listing) string { return l.Environment })
+	isShared := func(l Listing) bool { return environments[l.Environment] }
+	return len(a.root.Listings) == 0 || len(environments) == 0 || slices.ContainsFunc(a.root.Listings, isShared)
+}
+
+// place puts some items into the first group that has room for them all.
+func (g *grouper) place(items, receivers []*item, preferred ...deployment.Group) deployment.Group {
+	var home deployment.Home
+	if len(receivers) > 0 {
+		home.Receiver = receivers[0].bootstrap
+		preferred = append(preferred, deployment.Group{Bootstrap: home.Receiver})
+	}
+
+	wanted := claims{}
+	for _, i := range items {
+		maps.Copy(wanted, g.claimsOf(i))
+	}
+
+	at := items[0].at
+	home.Group = deployment.Group{Key: at.areas[len(at.areas)-1]}
+	options := append(preferred, directoryGroup(at))
+	if i := slices.IndexFunc(options, func(option deployment.Group) bool { return g.hasRoom(option, wanted) }); i >= 0 {
+		home.Group = options[i]
+	}
+
+	g.claim(home.Group, wanted)
+	for _, i := range items {
+		g.homes[i.message] = home
+	}
+	return home.Group
+}
+
+func directoryGroup(at *position) deployment.Group {
+	return deployment.Group{Key: at.directory + "/\x00" + at.namespace}
+}
+
+// placeRoutes prefers the only proxy that requests some routes, and then the one with the listeners of their directory.
+func (g *grouper) placeRoutes(routes *item, withListeners map[string]deployment.Group) {
+	preferred := grouping.Distinct(grouping.Map(g.requesters[routes], g.groupOf))
+	if len(preferred) > 1 {
+		preferred = nil
+	}
+	beside, hasListeners := withListeners[routes.at.directory]
+	if hasListeners {
+		preferred = append(preferred, beside)
+	}
+
+	joined := g.place([]*item{routes}, nil, preferred...)
+	isRequested := len(preferred) > 0 && joined == preferred[0] && joined != beside && joined != directoryGroup(routes.at)
+	g.homes[routes.message] = deployment.Home{Group: joined, IsRequested: isRequested}
+}
+
+func (g *grouper) groupOf(i *item) deployment.Group {
+	if i.home != nil {
+		return deployment.Group{Bootstrap: i.home.bootstrap}
+	}
+	return g.homes[i.message].Group
+}
+
+// claimsOf returns the names that an item brings to a proxy. Those of a listener include those of its routes.
+func (g *grouper) claimsOf(i *item) claims {
+	own := claims{}
+	if i.kind == hostsKind {
+		return own
+	}
+	for _, part := range append([]*item{i}, g.routesOf[i]...) {
+		own[identity{part.kind, part.name}] = fmt.Sprintf("%p", part.message)
+		maps.Copy(own, g.targets[part])
+	}
+	return own
+}
+
+func (g *grouper) hasRoom(group deployment.Group, wanted claims) bool {
+	for name, meaning := range wanted {
+		if known, isTaken := g.claims[group][name]; isTaken && known != meaning {
+			return false
+		}
+	}
+	return true
+}
+
+func (g *grouper) claim(group deployment.Group, wanted claims) {
+	if g.claims[group] == nil {
+		g.claims[group] = claims{}
+	}
+	maps.Copy(g.claims[group], wanted)
+}

@@ -1,0 +1,243 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+)
+
+// use is a cluster with an assignment. hosts is nil if it has none.
+type use struct {
+	cluster, hosts *item
+	deployment.Evidence
+}
+
+// link leads from a listener, some routes or an aggregate cluster to a use.
+type link struct {
+	routes *item
+	use
+	evidence deployment.Evidence // the weakest on the way
+}
+
+// request gives a listener its routes.
+type request struct {
+	listener, routes *item
+	deployment.Evidence
+}
+
+// pairs is what is deployed together.
+type pairs struct {
+	uses     []use
+	requests []request
+	links    []link
+	replaced map[*item]bool // see deployment.Links
+}
+
+// inference finds the pairs among some items.
+type inference struct {
+	pairs
+	items      []*item
+	withDoubts bool
+
+	usesOf     map[*item][]use     // by cluster
+	requesters map[*item][]*item   // the listeners of some routes
+	ownCluster map[ownedName]*item // those of each bootstrap
+}
+
+type ownedName struct {
+	home *item
+	name string
+}
+
+func infer(items []*item, withDoubts bool) pairs {
+	n := &inference{items: items, withDoubts: withDoubts, usesOf: map[*item][]use{}, requesters: map[*item][]*item{}, ownCluster: map[ownedName]*item{}}
+	n.pairHosts()
+	n.pairRequests()
+
+	clusters := ofKind(items, clusterKind)
+	for _, c := range slices.Backward(clusters) { // the static ones come first, and CDS cannot replace them
+		n.ownCluster[ownedName{c.home, c.name}] = c
+	}
+	namesakes := byName(clusters, ownName)
+	senders := byName(ofKind(items, listenerKind, routesKind, clusterKind), withMembers(namesakes))
+	for _, name := range slices.Sorted(maps.Keys(senders)) {
+		n.pairRoutes(senders[name], namesakes[name], name)
+	}
+	return n.pairs
+}
+
+// withMembers returns the function for the clusters that an item leads to, directly or through an aggregate cluster.
+func withMembers(clusters map[string][]*item) func(*item) []string {
+	members := map[string][]string{}
+	for name, namesakes := range clusters {
+		members[name] = grouping.Distinct(slices.Concat(grouping.Map(namesakes, (*item).clusters)...))
+	}
+	return func(i *item) []string {
+		names := slices.Clone(i.clusters())
+		for _, name := range i.clusters() {
+			names = append(names, members[name]...)
+		}
+		return grouping.Distinct(names)
+	}
+}
+
+// pairHosts gives the clusters their assignments.
+func (n *inference) pairHosts() {
+	hosts := ofKind(n.items, hostsKind)
+	for _, h := range hosts {
+		if h.isLoaded {
+			n.usesOf[h.loader] = append(n.usesOf[h.loader], use{cluster: h.loader, hosts: h})
+		}
+	}
+
+	clusters := ofKind(n.items, clusterKind)
+	hasOwn := grouping.Set(hosts, func(h *item) *item { return h.loader })
+	answers := byName(where(hosts, func(h *item) bool { return !h.isLoaded }), ownName)
+	for service, askers := range byName(clusters, func(c *item) []string { return []string{c.service} }) {
+		if service == "" {
+			continue
+		}
+		m := matching{askers, answers[service], func(_, _ *item) bool { return true }, func(i *item) bool { return hasOwn[i] }}
+		for _, p := range m.run(n.withDoubts) {
+			n.usesOf[p.asker] = append(n.usesOf[p.asker], use{p.asker, p.answer, deployment.Evidence{Origin: p.origin}})
+		}
+	}
+
+	for _, c := range clusters {
+		if len(n.usesOf[c]) == 0 {
+			n.usesOf[c] = []use{{cluster: c}}
+		}
+		n.uses = append(n.uses, n.usesOf[c]...)
+	}
+}
+
+// pairRequests gives the listeners their route configurations.
+func (n *inference) pairRequests() {
+	type loaded struct {
+		root *position
+		ownedName
+	}
+	routes, own := ofKind(n.items, routesKind), map[loaded]*item{}
+	for _, r := range slices.Backward(routes) {
+		if r.isLoaded {
+			own[loaded{r.root, ownedName{r.home, r.name}}] = r
+		}
+	}
+
+	answers := byName(where(routes, (*item).isServed), ownName)
+	listeners := byName(ofKind(n.items, listenerKind), (*item).requests)
+	for _, name := range slices.Sorted(maps.Keys(listeners)) {
+		m := matching{answers: answers[name], allows: func(_, _ *item) bool { return true }, isSettled: func(*item) bool { return false }}
+		for _, l := range listeners[name] {
+			if r := own[loaded{l.root, ownedName{l.home, name}}]; r != nil {
+				n.addRequest(pair{l, r, deployment.Reference})
+			} else {
+				m.askers = append(m.askers, l)
+			}
+		}
+		for _, p := range m.run(false) {
+			n.addRequest(p)
+		}
+	}
+}
+
+func (n *inference) addRequest(p pair) {
+	n.requests = append(n.requests, request{p.asker, p.answer, deployment.Evidence{Origin: p.origin}})
+	n.requesters[p.answer] = append(n.requesters[p.answer], p.asker)
+}
+
+// proxiesOf returns the bootstraps in which the routes of an item are used. nil stands for any that asks a server for listeners.
+func (n *inference) proxiesOf(sender *item) []*item {
+	if sender.home != nil || len(n.requesters[sender]) == 0 {
+		return []*item{sender.home}
+	}
+	return grouping.Distinct(grouping.Map(n.requesters[sender], func(l *item) *item { return l.home }))
+}
+
+// pairRoutes leads the senders to the clusters of one name, and then to the assignments of those.
+func (n *inference) pairRoutes(senders, clusters []*item, name string) {
+	if len(clusters) == 0 {
+		return
+	}
+
+	// A bootstrap's own routes go with all the hosts of its own cluster.
+	reached, hasRoutes := map[*item][]pair{}, map[*item]bool{}
+	receivers := map[*item][]*item{} // the proxies of each sender that lack the cluster
+	for _, sender := range senders {
+		for _, proxy := range n.proxiesOf(sender) {
+			switch own := n.ownCluster[ownedName{proxy, name}]; {
+			case proxy == nil, own == nil && proxy.asksClusters:
+				receivers[sender] = append(receivers[sender], proxy)
+			case own == nil:
+			case sender.home == proxy:
+				hasRoutes[own] = true
+				n.addLinks(sender, own)
+			default:
+				hasRoutes[own] = true
+				reached[sender] = append(reached[sender], pair{sender, own, deployment.Nearest})
+			}
+		}
+	}
+
+	canReceive := func(sender, cluster *item) bool {
+		if cluster.home == nil {
+			return true
+		}
+		asksForSender := cluster.home.asksListeners && !sender.isAPIListener
+		if sender.kind == clusterKind {
+			asksForSender = cluster.home.asksClusters
+		}
+		return asksForSender && slices.Contains(receivers[sender], nil)
+	}
+	askers := where(senders, func(sender *item) bool { return len(receivers[sender]) > 0 })
+	for _, p := range (matching{askers, clusters, canReceive, func(i *item) bool { return hasRoutes[i] }}).run(n.withDoubts) {
+		reached[p.asker] = append(reached[p.asker], p)
+	}
+
+	n.pairRoutesWithHosts(where(senders, func(sender *item) bool { return len(reached[sender]) > 0 }), clusters, reached)
+}
+
+func (n *inference) addLinks(sender, cluster *item) {
+	for _, u := range n.usesOf[cluster] {
+		n.links = append(n.links, link{sender, u, u.Evidence})
+	}
+}
+
+// pairRoutesWithHosts chooses among the assignments of the clusters that each sender reaches.
+func (n *inference) pairRoutesWithHosts(senders, clusters []*item, reached map[*item][]pair) {
+	usesAt := map[[2]*item]use{} // by the cluster and by the hosts, for which a cluster without any stands itself
+	var ends []*item
+	for _, c := range clusters {
+		for _, u := range n.usesOf[c] {
+			end := u.end()
+			usesAt[[2]*item{c, end}] = u
+			ends = append(ends, end)
+		}
+	}
+
+	linksOf := func(sender, end *item) (links []link) {
+		for _, p := range reached[sender] {
+			if u, isUsed := usesAt[[2]*item{p.answer, end}]; isUsed {
+				links = append(links, link{sender, u, deployment.Evidence{Origin: max(p.origin, u.Origin)}})
+			}
+		}
+		return links
+	}
+	isJoined := func(sender, end *item) bool { return len(linksOf(sender, end)) > 0 }
+	for _, p := range (matching{senders, grouping.Distinct(ends), isJoined, func(*item) bool { return false }}).run(n.withDoubts) {
+		for _, l := range linksOf(p.asker, p.answer) {
+			l.evidence.Origin = max(l.evidence.Origin, p.origin)
+			n.links = append(n.links, l)
+		}
+	}
+}
+
+// end is where the requests of a use end.
+func (u use) end() *item {
+	if u.hosts == nil {
+		return u.cluster
+	}
+	return u.hosts
+}

@@ -1,0 +1,72 @@
+package clusters
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/task/impact/match"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// This file judges the assignments that only a name links to their clusters.
+
+// proxyAwaiting returns a proxy that used a removed assignment, and now asks for it in vain. It may return nil.
+func (c *Comparer) proxyAwaiting(removed *eds.Resource) *side.Proxy {
+	if !side.IsPairedByName(removed) {
+		return nil
+	}
+
+	name := removed.ClusterName()
+	isUser := map[*deployment.Deployment]bool{}
+	for _, a := range c.Old.Assignments {
+		if a.Resource == removed {
+			isUser = grouping.Set(a.Deployment.RoutingOf(removed).Users, func(d *deployment.Deployment) *deployment.Deployment { return d })
+		}
+	}
+	for _, p := range c.Proxies {
+		if p.Old == nil || p.New == nil || !isUser[p.Old.Deployment] {
+			continue
+		}
+		cluster := p.New.Assignment(name)
+		asksInVain := cluster != nil && cluster.Name == removed.Name && deployment.NeedsAssignment(cluster) && !p.New.HasHosts(cluster)
+		if asksInVain && sendsTo(p.New, name) {
+			return p.New
+		}
+	}
+	return nil
+}
+
+// keepsOtherHosts reports whether the cluster of a removed assignment had another one, and still has.
+func (c *Comparer) keepsOtherHosts(removed *eds.Resource) bool {
+	if !side.IsPairedByName(removed) {
+		return false
+	}
+	return slices.ContainsFunc(c.Updates, func(u *match.Update) bool {
+		isOther := u.Old != nil && u.Old.File != removed.File && u.Old.Cluster != nil && u.Old.Cluster.Message == removed.Cluster.Message
+		return isOther && u.New != nil && u.New.Cluster != nil
+	})
+}
+
+// environmentsLeftWithout returns those that route to the cluster of a removed assignment, and have lost their last one for it.
+func (c *Comparer) environmentsLeftWithout(removed *eds.Resource) []string {
+	without := func(s *side.Index) (environments []string) {
+		for _, d := range s.Deployments {
+			environments = append(environments, d.EnvironmentsWithoutHosts(removed.ClusterName())...)
+		}
+		return grouping.Distinct(environments)
+	}
+	earlier := without(c.Old)
+	return slices.DeleteFunc(without(c.New), func(name string) bool { return slices.Contains(earlier, name) })
+}
+
+// sendsTo is like Proxy.Uses, but leaves out the routes that give a cluster a weight of 0.
+func sendsTo(p *side.Proxy, cluster string) bool {
+	if !p.Uses(cluster) {
+		return false
+	}
+	return p.MayCall(cluster) || !route.SelectedSubsets(p.Deployment, cluster, &simulate.Options{}).IsIdle()
+}

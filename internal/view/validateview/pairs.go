@@ -1,0 +1,26 @@
+package validateview
+
+import (
+	"fmt"
+
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+)
+
+// DescribePair says which files were paired, and why.
+func DescribePair(p workspace.Pair) string {
+	verb, reason := "gets", ""
+	switch p.Origin {
+	case deployment.Reference:
+		reason = "a path leads there"
+	case deployment.Declared:
+		reason = fmt.Sprintf("environment %q lists both", p.Environment)
+	case deployment.Nearest:
+		reason = "neither has a nearer partner"
+	case deployment.LastResort:
+		reason = "one of them would have no partner"
+	case deployment.Doubtful:
+		verb, reason = "may get", "it is the nearest pair for one of them"
+	}
+	return fmt.Sprintf("%s %s %s from %s, because %s", p.Asker, verb, p.Subject, p.Answer, reason)
+}
