@@ -35,6 +35,8 @@ func growth(ctx context.Context, w io.Writer, o options, p programs) (missed int
 		{name: "growth: edit --all that drains a zone in 500 files, against 50", size: 500, files: clustersWithEDSFiles, args: drain},
 		{name: "growth: validate on 200 Kustomize overlays, against 20", size: 200, files: overlays, args: command{"validate", "."}},
 		{name: "growth: the gate on 200 Kustomize overlays, against 20", size: 200, files: overlays, args: gate},
+		{name: "growth: validate on 300 environments that repeat their names, against 30", size: 300, files: environments, args: command{"validate", "."}},
+		{name: "growth: the gate on 300 environments that repeat their names, against 30", size: 300, files: environments, args: gate},
 		{name: "growth: why on a bootstrap with 1,500 routes, against 150", size: 1500, files: staticRoutes, args: command{"why", "."}},
 	} {
 		if !o.wants(r.name) {

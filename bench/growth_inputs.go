@@ -75,6 +75,24 @@ func overlays(n, hosts int) map[string]string {
 	return files
 }
 
+// environments returns n directories, whose clusters, routes and hosts are served and have the same names.
+func environments(n, hosts int) map[string]string {
+	const cluster = "{" + configType + "cluster.v3.Cluster, name: service-#, type: EDS, " + localityWeighted + ", eds_cluster_config: {eds_config: {ads: {}}}}"
+	const route = "{match: {prefix: /service-#/}, route: {cluster: service-#}}"
+	const clusters = 3
+
+	files := map[string]string{}
+	for i := range n {
+		dir := fmt.Sprintf("sites/site-%d/", i)
+		files[dir+"cds.yaml"] = "resources: " + numberedList(clusters, cluster) + "\n"
+		files[dir+"rds.yaml"] = "{name: main, virtual_hosts: [{name: all, domains: ['*'], routes: " + numberedList(clusters, route) + "}]}\n"
+		for name, text := range edsFiles(clusters, hosts) {
+			files[dir+name] = text
+		}
+	}
+	return files
+}
+
 // proxyWithChains returns a proxy with one listener and one cluster.
 func proxyWithChains(chains string, hosts int) map[string]string {
 	files := clustersWithEDSFiles(1, hosts)
