@@ -223,14 +223,20 @@ func (l *layer) addMergePatch(o object) {
 func (l *layer) addJSONPatch(o object) {
 	key := "/data/" + l.someKeys()[0]
 	set := fields{"op": "add", "path": key, "value": l.value(o)}
-	entry := l.patchEntry(pick(l.Rand,
+	operations := pick(l.Rand,
 		[]fields{set},
 		[]fields{set, {"op": "replace", "path": key, "value": l.value(o)}},
 		[]fields{set, {"op": "remove", "path": key}},
 		[]fields{{"op": "replace", "path": "/data", "value": l.data(o)}},
 		[]fields{set, {"op": "replace", "path": "/metadata/name", "value": l.unique("name")}},
-	))
-
+	)
+	entry := l.patchEntry(operations)
 	entry["target"] = l.targetOf(o)
-	l.add(pick(l.Rand, "patches", "patches", "patchesJson6902"), entry)
+
+	// After a rename in the deprecated field, Kustomize refuses a patch that uses the old name, whereas edsctl applies it.
+	field := pick(l.Rand, "patches", "patches", "patchesJson6902")
+	if operations[len(operations)-1]["path"] == "/metadata/name" {
+		field = "patches"
+	}
+	l.add(field, entry)
 }

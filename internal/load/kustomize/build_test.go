@@ -192,7 +192,9 @@ func TestMounts(t *testing.T) {
 		"base/": "resources: [d.yaml]\nconfigMapGenerator: [{name: m, files: [a, b]}]",
 		"base/d.yaml": head + "   containers: [{name: c, volumeMounts: [{name: v, mountPath: /etc}, {name: v, mountPath: /one, subPath: b}]}]\n" +
 			"   volumes: [{name: v, configMap: {name: m}}]",
-		"x/": onBase + "namePrefix: x-",
+		"x/": onBase + "namePrefix: x-\npatches: [{path: p.yaml, target: {name: d}}]",
+		"x/p.yaml": "- {op: add, path: /spec/template/spec/volumes/-, value: {name: z, configMap: {name: m}}}\n" +
+			"- {op: add, path: /spec/template/spec/containers/0/volumeMounts/-, value: {name: z, mountPath: /z}}",
 		"y/": onBase + "namePrefix: y-\npatches: [{path: p.yaml}]\nsecretGenerator: [{name: s}]",
 		"y/p.yaml": head + "   containers: [{name: c, volumeMounts: [{name: w, mountPath: /one}]}]\n" +
 			"   volumes: [{name: w, projected: {sources: [{secret: {name: s, items: [{key: k, path: p}]}}]}}]",
@@ -205,7 +207,7 @@ func TestMounts(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s %s %s[%s]", o.Name, m.Path, m.Object.Name, m.Key))
 		}
 	}
-	if want := []string{"x-d /etc x-m[]", "x-d /one x-m[b]", "y-d /etc y-m[]", "y-d /one/p y-s[k]"}; !slices.Equal(got, want) {
+	if want := []string{"x-d /etc x-m[]", "x-d /one x-m[b]", "x-d /z x-m[]", "y-d /etc y-m[]", "y-d /one/p y-s[k]"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -5,13 +5,14 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
-// Mount is a place at which a container sees a ConfigMap or Secret, or one of its keys. It follows from the workload's manifest
-// and its strategic merge patches.
+// Mount is a place at which a container sees a ConfigMap or Secret, or one of its keys. It follows from the workload's manifest,
+// its strategic merge patches, and the items that JSON patches add.
 type Mount struct {
 	Container string
 	// Path is the directory with all keys, or the file of Key.
@@ -47,7 +48,7 @@ func (e *evaluation) resolveMounts() {
 	}
 
 	for _, o := range e.Objects {
-		o.Mounts = mountsOf(o.Pods, func(kind, name string) *Object { return o.referent(byName, kind, name) })
+		o.Mounts = o.mounts(func(kind, name string) *Object { return o.referent(byName, kind, name) })
 	}
 }
 
@@ -73,11 +74,44 @@ func (o *Object) referent(byName map[k8s.ID][]*Object, kind, name string) *Objec
 // mountPoint is where a container has a volume.
 type mountPoint struct{ container, path string }
 
-// mountsOf returns the mounts of a pod's spec and its patches. As Kubernetes does, it merges volumes by name, and mounts by path.
-func mountsOf(pods []document.Node, referent func(kind, name string) *Object) (mounts []Mount) {
+// addition is a volume that a JSON patch adds, or a mount if it has a container.
+type addition struct {
+	container string
+	item      document.Node
+}
+
+// addToPods records what an operation adds to a list of volumes or mounts.
+func (o *Object) addToPods(op Operation) {
+	pod := PodPath(o.Kind)
+	if len(op.Path) <= len(pod) || !slices.Equal(op.Path[:len(pod)], pod) {
+		return
+	}
+
+	container, steps := "", op.Path[len(pod):]
+	if len(steps) > 2 && steps[2] == "volumeMounts" {
+		containers := items(o.Pods[0], steps[0])
+		if i, err := strconv.Atoi(steps[1]); err == nil && 0 <= i && i < len(containers) {
+			container, steps = k8s.Text(containers[i], "name"), steps[2:]
+		}
+	}
+	if container == "" && steps[0] != "volumes" || len(steps) > 2 {
+		return
+	}
+
+	added := []document.Node{op.Value}
+	if len(steps) == 1 {
+		added = k8s.Items(op.Value)
+	}
+	for _, item := range added {
+		o.additions = append(o.additions, addition{container, item})
+	}
+}
+
+// mounts returns those of a workload. As Kubernetes does, it merges volumes by name, and mounts by path.
+func (o *Object) mounts(referent func(kind, name string) *Object) (mounts []Mount) {
 	volumes := map[string]document.Node{}
 	points := map[mountPoint]document.Node{}
-	for _, pod := range pods {
+	for _, pod := range o.Pods {
 		for _, volume := range items(pod, "volumes") {
 			mergeItem(volumes, k8s.Text(volume, "name"), volume)
 		}
@@ -85,6 +119,14 @@ func mountsOf(pods []document.Node, referent func(kind, name string) *Object) (m
 			for _, mount := range items(container, "volumeMounts") {
 				mergeItem(points, mountPoint{k8s.Text(container, "name"), k8s.Text(mount, "mountPath")}, mount)
 			}
+		}
+	}
+
+	for _, added := range o.additions {
+		if added.container == "" {
+			volumes[k8s.Text(added.item, "name")] = added.item
+		} else {
+			points[mountPoint{added.container, k8s.Text(added.item, "mountPath")}] = added.item
 		}
 	}
 

@@ -40,8 +40,9 @@ type Object struct {
 	// Mounts are the ConfigMaps and Secrets of the build that a workload's containers see.
 	Mounts []Mount
 
-	ids  []k8s.ID // all that it has had, by any of which a generator or patch finds it
-	keys map[slot]*Key
+	ids       []k8s.ID   // all that it has had, by any of which a generator or patch finds it
+	additions []addition // to its volumes and mounts
+	keys      map[slot]*Key
 }
 
 func newObject(id k8s.ID, at Place) *Object { return &Object{ID: id, Place: at, ids: []k8s.ID{id}} }
@@ -52,6 +53,7 @@ func (o *Object) clone() *Object {
 	c.ids = slices.Clip(c.ids)
 	c.Edits = slices.Clip(c.Edits)
 	c.Pods = slices.Clip(c.Pods)
+	c.additions = slices.Clip(c.additions)
 	c.Mounts = nil
 	return &c
 }

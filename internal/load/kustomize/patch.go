@@ -154,6 +154,8 @@ func (e *evaluation) applyOperation(o *Object, edit *Edit, op Operation) bool {
 		e.rename(o, o.Namespace, op.Value.Text())
 	case isSet && slices.Equal(op.Path, []string{"metadata", "namespace"}):
 		e.rename(o, op.Value.Text(), o.Name)
+	case op.Op == "add" && len(o.Pods) > 0:
+		o.addToPods(op)
 	case !o.HoldsKeys(), !isOfKeys(op.Path) && !isOfKeys(op.From):
 	case !isSet && op.Op != "remove", len(op.Path) > 2:
 		return false

@@ -28,7 +28,7 @@ const (
 	ofOther subject = iota
 	ofMeshObject
 	ofProxy
-	ofKey // a file in a ConfigMap whose mounts are unknown
+	ofKey // a file with configuration, under the name of its key
 )
 
 func (e *effect) add(file string, lines ...string) {
@@ -100,8 +100,10 @@ func (s *survey) addObjects(all effects) {
 			all.add(s.describeMap(o))
 		}
 		for _, key := range o.Keys() {
-			if !isMounted[o] && key.Form == kustomize.WholeFile && s.reading(key.File) != Unread {
-				all.add(effect{subject: ofKey, lines: []string{"the key " + key.Name}, files: []string{key.File}})
+			for ; key != nil; key = key.Replaces {
+				if key.Form == kustomize.WholeFile && s.reading(key.File) != Unread {
+					all.add(effect{subject: ofKey, lines: []string{key.Name, key.File}, files: []string{key.File}})
+				}
 			}
 		}
 	}

@@ -140,7 +140,11 @@ func (a *Advisor) suspectsIn(dir string) map[string]bool {
 // changedEffects returns the effects that only one version of a build has. An overlay that is new, renamed or newly included may
 // start a proxy as another one does, and the gate itself judges the proxies of one that is removed.
 func (a *Advisor) changedEffects(was, now effects) (changed []effect) {
+	hasNewFile := map[string]bool{} // by key
 	for text, e := range now {
+		if e.subject == ofKey && !was.has(text) {
+			hasNewFile[e.lines[0]] = true
+		}
 		isCopy := (was == nil || e.subject == ofProxy) && !was.has(text) && a.before.hasEffect(text)
 		if !was.has(text) && !isCopy && e.subject != ofKey {
 			changed = append(changed, e)
@@ -148,7 +152,8 @@ func (a *Advisor) changedEffects(was, now effects) (changed []effect) {
 	}
 	for text, e := range was {
 		isHarmless := now == nil && (e.subject != ofMeshObject || a.after.hasEffect(text))
-		if e.subject == ofKey && !a.after.catalog.isFile(e.files[0]) { // otherwise a bootstrap would still seem to load the file
+		// A file that remains, but is no longer its key, was probably meant to be.
+		if e.subject == ofKey && (hasNewFile[e.lines[0]] || !a.after.catalog.isFile(e.files[0])) {
 			isHarmless = true
 		}
 		if !now.has(text) && !isHarmless {

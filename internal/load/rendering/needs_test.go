@@ -116,6 +116,7 @@ func TestKustomizationsThatNeedRendering(t *testing.T) {
 	remote := func(ref, more string) texts {
 		return texts{"prod/": "resources: [../base, 'https://example.invalid/r?ref=" + ref + "']\n" + more}
 	}
+	const mergesHosts = "configMapGenerator: [{name: proxy, behavior: merge, files: [eds.yaml]}]"
 	const mergeRoute = "patches: [{patch: '{kind: VirtualService, metadata: {name: web, labels: {"
 
 	for _, tt := range []struct {
@@ -156,6 +157,9 @@ func TestKustomizationsThatNeedRendering(t *testing.T) {
 		{"renamed map", nil, texts{"base/": strings.Replace(overlays()["base/"], "name: proxy", "name: other", 1)}, true},
 		{"dropped key without mounts", texts{"base/": "configMapGenerator: [{name: proxy, files: [envoy.yaml, eds.yaml]}]"},
 			texts{"base/": "configMapGenerator: [{name: proxy, files: [envoy.yaml]}]"}, true},
+		{"mistyped key", texts{"prod/": onBase + mergesHosts, "prod/eds.yaml": "b"}, overlay(strings.Replace(mergesHosts, "[eds", "[eds.yml=eds", 1)), true},
+		{"other file for a key", texts{"prod/": onBase + mergesHosts, "prod/eds.yaml": "b", "prod/b-eds.yaml": "c"},
+			overlay(strings.Replace(mergesHosts, "[eds", "[eds.yaml=b-eds", 1)), false},
 		{"mounted script", nil, texts{"base/filter.lua": "b"}, true},
 		{"patched route", nil, operation("name: web", "op: remove, path: /spec/http/0"), true},
 		{"Istio's label", nil, overlay(mergeRoute + "istio.io/rev: b}}}'}]"), true},
@@ -191,6 +195,7 @@ func TestValuesThatNeedRendering(t *testing.T) {
 		{"env/prod.json", `{"shop": {"port": 80}}`, `{"shop": {"port": 81}}`, true},
 		{"env/prod.yaml", "a: 1", "a: 1\n---\nport: null", true},
 		{"env/prod.yaml", "port: {{ a }}1", "port: {{ a }}2", true},
+		{"env/prod.yaml", "port: 80", "{port: 80, title: a}", true},
 		{"shop/eu.yaml", "other: 1", "other: 2", true},
 		{"env/values.yaml", "{port: 80, theme: a}", "{port: 80, theme: b}", false},
 		{"env/prod.yaml", "shop: {owner: a}", "shop: {owner: b}", false},
@@ -202,7 +207,7 @@ func TestValuesThatNeedRendering(t *testing.T) {
 		{"k8s/a.yaml", "apiVersion: v1\nport: 80", "apiVersion: v1\nport: 81", false},
 	} {
 		charts := texts{
-			"shop/Chart.yaml": "name: shop", "shop/values.yaml": "{port: 80, resources: {}}", "shop/templates/a.yaml": "kind: VirtualService",
+			"shop/Chart.yaml": "name: shop", "shop/values.yaml": "{port: 80, resources: {}}", "shop/templates/a.yaml": "kind: VirtualService\nname: {{ .Values.title | default 1 }}",
 			"database/Chart.yaml": "name: database", "database/values.yaml": "size: 1",
 		}
 		want := map[bool]string{true: "helm template shop -f " + tt.file}[tt.want]

@@ -33,8 +33,10 @@ func (a *Advisor) valuesFileNeeds(path string) []Need {
 	home := innermost(charts, path)
 	need := Need{Kind: "values file", Path: c.relative(path)}
 	for _, chart := range charts {
-		isForChart := chart == home && !isHiddenOrTest(home.dir, path) || home == nil && c.hasSetting(chart, keys)
-		if !isForChart || !a.after.matters(chart) {
+		if !a.after.matters(chart) {
+			continue
+		}
+		if isForChart := chart == home && !isHiddenOrTest(home.dir, path) || home == nil && c.hasSetting(chart, keys); !isForChart {
 			continue
 		}
 
@@ -54,16 +56,24 @@ func isHiddenOrTest(chart, path string) bool {
 	return input.Match([]string{".*", ".*/**", "{ci,tests}/**"}, filepath.ToSlash(inside))
 }
 
-// hasSetting reports whether any of some keys is a top-level key of a chart's values.yaml, also under the chart's name.
+// hasSetting reports whether any of some keys is a top-level key that a chart's values.yaml or its templates name, also under
+// the chart's name.
 func (c *Catalog) hasSetting(chart *bundle, keys [][2]string) bool {
 	if chart.settings == nil {
 		defaults := k8s.Fields(root(c.read(resolve(chart.dir, defaultValues))))
 		chart.settings = grouping.Set(defaults, func(f k8s.Field) string { return f.Key.Text() })
+		for path := range chart.files {
+			for _, match := range usedValue.FindAllSubmatch(c.read(path), -1) {
+				chart.settings[string(match[1])] = true
+			}
+		}
 	}
 	return slices.ContainsFunc(keys, func(key [2]string) bool {
 		return chart.settings[key[0]] || key[0] == chart.name && chart.settings[key[1]]
 	})
 }
+
+var usedValue = regexp.MustCompile(`\.Values\.(\w+)`)
 
 var topLevelKey = regexp.MustCompile(`(?m)^["']?([\w.-]+)["']?:`)
 

@@ -49,7 +49,8 @@ type BuiltProxy struct {
 	// IsSelected is set if an input is its kustomization or one of its files.
 	IsSelected bool
 
-	build *kustomize.Build
+	build     *kustomize.Build
+	unapplied []*kustomize.Edit
 	*keyGroup
 }
 
@@ -161,6 +162,11 @@ func (b *builds) addProxy(p *BuiltProxy, maps []*builtMap, mounts []kustomize.Mo
 	b.groups[g.signature] = g
 	p.Dir, p.keyGroup = b.dirName(p.build), g
 	b.proxies = append(b.proxies, p)
+	for _, m := range maps {
+		if m.hasConfiguration {
+			p.unapplied = append(p.unapplied, unappliedEdits(m.Object)...)
+		}
+	}
 
 	isDeployed := !p.build.IsIncluded || b.named[p.build.Dir] || b.named[p.build.File]
 	if isDeployed && !g.IsDeployed {
@@ -205,7 +211,7 @@ func (b *builds) newGroup(build *kustomize.Build, maps []*builtMap, mounts []kus
 		}
 
 		fmt.Fprintln(&signature, mount.Path, mount.Key, slices.Index(maps, m))
-		g.mounted[mount.Path] = mount.Key == "" && !m.IsPartial
+		g.mounted[mount.Path] = mount.Key == "" && !m.IsPartial && len(unappliedEdits(m.Object)) == 0
 		for _, key := range m.keys {
 			if mount.Key == "" {
 				g.byPath[path.Join(mount.Path, key.Name)] = key

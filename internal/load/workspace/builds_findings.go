@@ -2,6 +2,8 @@ package workspace
 
 import (
 	"context"
+	"fmt"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -31,6 +34,9 @@ func placeOfFinding(f diag.Finding) findingPlace { return findingPlace{f.Rule, f
 func (b *builds) judge(ctx context.Context, files []*File, reports []validate.Report) {
 	isHarm := map[findingPlace]bool{}
 	for i, f := range files {
+		if f.group != nil && f.group.IsDeployed {
+			f.group.failAbsentKeys(f, &reports[i])
+		}
 		for _, finding := range reports[i].Findings {
 			if finding.Severity == diag.Error && (f.group == nil || f.group.IsDeployed) {
 				isHarm[placeOfFinding(finding)] = true
@@ -68,6 +74,37 @@ func (b *builds) judge(ctx context.Context, files []*File, reports []validate.Re
 			report.Findings = append(report.Findings, finding)
 		}
 	}
+}
+
+// failAbsentKeys makes an error of a missing file in a directory at which a ConfigMap is mounted, because nothing else can supply it.
+func (g *keyGroup) failAbsentKeys(f *File, report *validate.Report) {
+	entries := slices.Concat(f.Resources, grouping.Map(f.Configs, func(c *eds.Config) *eds.Resource { return c.Entry }))
+	absent := map[findingPlace]string{}
+	for _, entry := range entries {
+		for _, ref := range entry.References {
+			key, isKnown := g.loaded.workspace.keys.resolve(ref.Path)
+			if ref.IsMissing() && key == nil && isKnown && g.mounted[path.Dir(ref.Path)] && !g.hasTemplateOf(ref.Path) {
+				absent[findingPlace{ref.Problem.Rule, entry.File, ref.Problem.Span.Start}] = ref.Path
+			}
+		}
+	}
+
+	for i, finding := range report.Findings {
+		_, hasLevel := f.Profile.Validation.RuleLevels[finding.Rule]
+		if name := absent[placeOfFinding(finding)]; name != "" && !hasLevel {
+			finding.Severity = diag.Error
+			finding.Message = fmt.Sprintf("the file %q does not exist, because what is mounted at %s has no such key", name, path.Dir(name))
+			finding.Hint = "add the key in the kustomization"
+			report.Findings[i] = finding
+		}
+	}
+}
+
+func (g *keyGroup) hasTemplateOf(file string) bool {
+	return slices.ContainsFunc(g.keys, func(key *builtKey) bool {
+		output, isTemplate := placeholder.RenderedName(key.Name)
+		return isTemplate && output == path.Base(file)
+	})
 }
 
 func (b *builds) addHarm(finding diag.Finding, g *keyGroup) {
@@ -132,6 +169,22 @@ func (b *builds) complete(v *Validation, files []*File) {
 
 	b.countOnce(v, files)
 	b.addProblems(v, files)
+	v.Notes = append(v.Notes, b.unappliedNotes()...)
+}
+
+// unappliedNotes name the edits without which the keys of the selected builds were checked.
+func (b *builds) unappliedNotes() (notes diag.Notes) {
+	isNoted := map[*kustomize.Edit]bool{}
+	for _, p := range b.proxies {
+		for _, edit := range p.unapplied {
+			if p.IsSelected && !isNoted[edit] {
+				isNoted[edit] = true
+				text := fmt.Sprintf("this may change %s, but is not applied; to check the result, add --render 'kustomize build %s'", p.Object, p.Dir)
+				notes = append(notes, diag.Note{Code: "objects-unchecked", File: b.nameOf(edit.File), At: edit.Span.Start, Text: text})
+			}
+		}
+	}
+	return notes
 }
 
 // countOnce corrects the number of files, of which several builds may have read one.
@@ -196,6 +249,9 @@ func (b *builds) addProblems(v *Validation, files []*File) {
 
 	for _, p := range grouping.Distinct(problems) {
 		name := b.nameOf(p.File)
+		if b.inputs[p.File] == nil && b.w.isInExcluded(name) {
+			continue
+		}
 		if !isFatal(p) {
 			v.Notes.Add(diag.Note{Code: ruleKustomization, File: name, At: p.Span.Start, Text: p.Message + "; the build is checked without it"})
 			continue

@@ -120,7 +120,7 @@ func (g *keyGroup) read(ctx context.Context, isRoot func(*builtKey) bool, isAlon
 		in := g.builds.inputs[key.File]
 		isFile := key.form == kustomize.WholeFile && (key.isConfiguration || hasConfigExtension(key.file))
 		isRead := isFile || s.roots[key.file] != nil && key.form == kustomize.Inline || key.form == kustomize.Literal && key.isBootstrap
-		if !isRead || isAdded[key.file] || in == nil && outer.isInExcluded(key.file) {
+		if !isRead || isAdded[key.file] {
 			continue
 		}
 		isAdded[key.file] = true

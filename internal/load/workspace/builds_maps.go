@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
@@ -69,15 +70,36 @@ func (maps builtMaps) around(own *builtMap) ([]*builtMap, []kustomize.Mount) {
 		isRenamedAlike := func(m *builtMap) bool { return m.Namespace == own.Namespace && m.Affixes == own.Affixes }
 		if i := slices.IndexFunc(copies, isRenamedAlike); i >= 0 {
 			visible = append(visible, copies[i])
-		} else if len(copies) == 1 && copies[0].MayShareNamespace(own.ID) {
-			visible = append(visible, copies[0])
+		} else if only := copies[0]; len(copies) == 1 && only.MayShareNamespace(own.ID) && !areOfSiblings(only, own) {
+			visible = append(visible, only)
 		}
 	}
 	return grouping.Distinct(visible), own.mounts
 }
 
-// textOf returns the text of a key, and marks one that cannot be read in its place as unknown.
+// areOfSiblings reports whether two objects were renamed by different overlays, of which neither includes the other.
+func areOfSiblings(a, b *builtMap) bool {
+	return !strings.Contains(a.Affixes, b.Affixes) && !strings.Contains(b.Affixes, a.Affixes)
+}
+
+// unappliedEdits returns the patches, replacements and plugins that may change the keys, but were not applied.
+func unappliedEdits(o *kustomize.Object) []*kustomize.Edit {
+	return slices.DeleteFunc(slices.Clone(o.Edits), func(edit *kustomize.Edit) bool {
+		switch edit.Means {
+		case kustomize.MergePatch, kustomize.JSONPatch, kustomize.Plugin:
+			return false
+		}
+		return !slices.ContainsFunc(edit.Paths, func(path string) bool { return !strings.HasPrefix(strings.TrimPrefix(path, "."), "metadata") })
+	})
+}
+
+// textOf returns the text of a key, and marks one that is excluded, or cannot be read in its place, as unknown.
 func (b *builds) textOf(k *builtKey, key *kustomize.Key) []byte {
+	if b.inputs[key.File] == nil && b.w.isInExcluded(k.file) {
+		k.form = kustomize.Unknown
+		return nil
+	}
+
 	isSecret := key.Owner.Kind == "Secret"
 	switch key.Form {
 	case kustomize.WholeFile:

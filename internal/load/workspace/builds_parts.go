@@ -84,39 +84,38 @@ func (b *builds) parts() (parts []*part) {
 	return parts
 }
 
-// deployed returns the linked files of the deployed proxies that use an input.
+// deployed returns the linked files of the proxies in use that have an input.
 func (b *builds) deployed() (files []*File) {
-	for _, p := range b.parts() {
-		if p.group.IsDeployed {
-			files = append(files, p.files...)
-		}
+	for _, p := range b.partsInUse() {
+		files = append(files, p.files...)
 	}
 	return files
 }
 
-// withBuilds adds the selected proxies of builds to the inventory of the other parts. One that is not deployed counts only for
-// the inputs that no deployed one has.
-func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
-	rest.builds = b
-	if len(b.proxies) == 0 {
-		return rest, nil
-	}
-
+// partsInUse leaves out the parts that are not deployed, unless they have an input that no deployed one has.
+func (b *builds) partsInUse() []*part {
 	isDeployed := map[string]bool{}
 	for _, p := range b.parts() {
 		for _, name := range p.group.loaded.inputs {
 			isDeployed[name] = isDeployed[name] || p.group.IsDeployed
 		}
 	}
+	return slices.DeleteFunc(b.parts(), func(p *part) bool {
+		return !p.group.IsDeployed && !slices.ContainsFunc(p.group.loaded.inputs, func(name string) bool { return !isDeployed[name] })
+	})
+}
+
+// withBuilds adds the selected proxies of builds to the inventory of the other parts.
+func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
+	rest.builds = b
+	if len(b.proxies) == 0 {
+		return rest, nil
+	}
 
 	var errs []error
 	added := []*Inventory{rest}
-	for _, p := range b.parts() {
+	for _, p := range b.partsInUse() {
 		g := p.group
-		if !g.IsDeployed && !slices.ContainsFunc(g.loaded.inputs, func(name string) bool { return !isDeployed[name] }) {
-			continue
-		}
-
 		inv, err := g.inventory()
 		errs = append(errs, err)
 		own := *inv

@@ -140,6 +140,9 @@ func (c *buildComparison) added(unpaired []*workspace.BuiltProxy) (pairs []proxy
 	for _, p := range unpaired {
 		if !wasDeployed[p.Digest()] {
 			pairs = append(pairs, proxyPair{new: p})
+		} else if p.IsSelected {
+			inv, _, _ := p.Load(context.Background()) // its original has the same errors
+			c.files = append(c.files, inv.Files...)
 		}
 	}
 	return pairs
