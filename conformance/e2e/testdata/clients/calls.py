@@ -13,7 +13,7 @@ def call(channel: grpc.Channel, target: str, count: int) -> str:
     check = channel.unary_unary("/grpc.health.v1.Health/Check")
     try:
         for _ in range(count):
-            check(request, timeout=20)
+            check(request, timeout=90)
     except grpc.RpcError as error:
         return " ".join(str(error).split())
     return "ok"

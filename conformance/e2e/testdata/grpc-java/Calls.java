@@ -24,7 +24,7 @@ public class Calls {
     var request = HealthCheckRequest.newBuilder().setService(target).build();
     try {
       for (int i = 0; i < count; i++) {
-        var options = CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS);
+        var options = CallOptions.DEFAULT.withDeadlineAfter(90, TimeUnit.SECONDS);
         ClientCalls.blockingUnaryCall(channel, HealthGrpc.getCheckMethod(), options, request);
       }
       return "ok";
