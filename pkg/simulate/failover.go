@@ -3,9 +3,12 @@ package simulate
 import (
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/failover"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -13,6 +16,10 @@ import (
 func (s *run) closedBreakers(runtime map[string]*structpb.Value) []failover.Breaker {
 	a := &s.arrival
 	priority, boot := a.routingPriority(), s.resource.Surroundings()
+	if d, _ := s.o.Clusters.(*deployment.Deployment); a.Cluster == "" && s.client == diag.Envoy && d.Usage(s.resource.ClusterName()).OnlyHighPriority() {
+		priority = corev3.RoutingPriority_HIGH
+	}
+
 	closed := failover.ClosedBreakers(s.cluster(), priority, boot, runtime)
 	if a.aggregate != nil { // a TCP proxy checks max_connections of the cluster that it names
 		closed = slices.DeleteFunc(closed, func(b failover.Breaker) bool { return !b.HTTP })

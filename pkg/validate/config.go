@@ -14,7 +14,6 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
-	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -36,7 +35,7 @@ func RunFile(f *eds.File, o Options) Report {
 	clusters := clusterNames(f)
 	// An empty CDS file yields an entry too, but one without a verdict on the bootstrap.
 	empty := !slices.ContainsFunc(resources, func(r *eds.Resource) bool { return !r.Followed || r.Cluster != nil || r.Unreadable })
-	for _, config := range f.Configs {
+	for _, config := range withMissingClusters(f, o) {
 		if config.Unchecked {
 			continue
 		}
@@ -164,9 +163,6 @@ func checkConfig(c *lint.Context, config *eds.Config, clusters map[string]bool, 
 	for i, p := range slices.Concat(r.Around, r.Problems) {
 		if losesValue(p.Rule) || build.lacks(p) {
 			lost = append(lost, p.Path)
-		}
-		if p.Rule == admindump.ClusterNotHeld && needsMissingCluster(c, config.Fact) {
-			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
 		}
 		add(p, i < len(r.Around))
 	}

@@ -2,8 +2,10 @@ package validate
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/engine/route"
@@ -22,9 +24,29 @@ func (r *ruled) isOutage(o *Options, grpcApplies bool) bool {
 	})
 }
 
-// needsMissingCluster reports whether a running proxy certainly sends requests to the cluster that a fact says it lacks.
-func needsMissingCluster(c *lint.Context, missing *admindump.Fact) bool {
-	return missing != nil && missing.Name != controlplane.NoRouteCluster && route.IsCertainTarget(c.Deployment, missing.Name)
+// withMissingClusters returns the parts of a file. Where one says that a running proxy lacks a cluster to which it certainly sends
+// requests, that is an outage.
+func withMissingClusters(f *eds.File, o Options) []*eds.Config {
+	proxies := sync.OnceValue(func() []*deployment.Deployment {
+		return grouping.Distinct(grouping.Map(f.Configs, o.Deployments.OfConfig))
+	})
+	return grouping.Map(f.Configs, func(config *eds.Config) *eds.Config {
+		fact := config.Fact
+		if fact == nil || fact.Code != admindump.ClusterMissing || fact.Name == controlplane.NoRouteCluster {
+			return config
+		}
+		if !slices.ContainsFunc(proxies(), func(d *deployment.Deployment) bool { return route.IsCertainTarget(d, fact.Name) }) {
+			return config
+		}
+
+		outage := *config
+		outage.Entry = new(*config.Entry)
+		outage.Entry.Problems = grouping.Map(config.Entry.Problems, func(p diag.Problem) diag.Problem {
+			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
+			return p
+		})
+		return &outage
+	})
 }
 
 // fault is why a cluster fails requests. It decides which of the cluster's uses can do without it.
@@ -71,8 +93,10 @@ func mayBeSpare(c *lint.Context, f fault) bool {
 	demand := route.DemandFor(c.Deployment, c.Resource, func(proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
 		return hasStandIn(c, f, proxy, aggregate)
 	})
+	b := c.Resource.Surroundings()
+	onlyCountsProxies := b != nil && b.LocalClusterName == c.ClusterName()
 	switch {
-	case isIdled:
+	case isIdled, f == noRealHost && onlyCountsProxies:
 		return demand < route.CertainDemand
 	case f == noRealHost:
 		return demand < route.AssumedDemand

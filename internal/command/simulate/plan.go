@@ -43,13 +43,14 @@ func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Pr
 // plan turns the flags into what is computed and checked for each subject.
 func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Assertion) (*scenario.Plan, error) {
 	plan := &scenario.Plan{
-		Compare:    o.compare,
-		Failures:   scenario.Domain(o.failures),
-		Capacity:   o.capacity,
-		Assertions: assertions,
-		Question:   o.Question(flags, o.compare),
-		ForPeople:  slices.ContainsFunc(o.outputs, func(t output.Target) bool { return !isForPrograms(t.Format) }),
-		WhatIfs:    append(grouping.Map(o.edits, editAsTyped), whatif.AsTyped(flags)...),
+		Compare:      o.compare,
+		Failures:     scenario.Domain(o.failures),
+		Capacity:     o.capacity,
+		ChecksSpares: o.name != "",
+		Assertions:   assertions,
+		Question:     o.Question(flags, o.compare),
+		ForPeople:    slices.ContainsFunc(o.outputs, func(t output.Target) bool { return !isForPrograms(t.Format) }),
+		WhatIfs:      append(grouping.Map(o.edits, editAsTyped), whatif.AsTyped(flags)...),
 	}
 	plan.Question.Edits = o.edits
 	if o.maxFailed.IsSet {

@@ -111,7 +111,10 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 			p := diag.Problem{Rule: "circuit-breaker-zero", Path: inCluster("name"), Message: b.String()}
 			p.FailsRequests = stopsTCP || b.HTTP && !usage.OnlyOtherProxy()
 			if !high && c.bypassesDefault(b, usage) {
-				p.Envoy.Effect = new(diag.None)
+				p.FailsRequests = slices.Contains(c.Clients, diag.GRPC) // which knows no priorities
+				if !c.Deployment.MayCall(c.ClusterName()) && !c.Deployment.HasUnknownRoutes() {
+					p.Envoy.Effect = new(diag.None)
+				}
 			}
 			if b.Index >= 0 {
 				p.Path = inCluster("circuit_breakers.thresholds").Index(b.Index).Field(b.Field)
@@ -130,13 +133,13 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 	}
 }
 
-// bypassesDefault reports whether Envoy's traffic to the cluster never meets a breaker of the priority DEFAULT. A TCP proxy counts
+// bypassesDefault reports whether Envoy's known routes to the cluster never meet a breaker of the priority DEFAULT. A TCP proxy counts
 // its connections in the cluster that it names, not in a member.
 func (c *Context) bypassesDefault(b failover.Breaker, usage deployment.Usage) bool {
 	if !b.HTTP {
 		return c.Deployment.IsOnlyMember(c.ClusterName())
 	}
-	return usage.HighPriority && !usage.DefaultPriority && !c.Deployment.FilterNeeds(c.ClusterName())
+	return usage.OnlyHighPriority() && !c.Deployment.FilterNeeds(c.ClusterName())
 }
 
 func checkEjectionLimit(c *Context, report func(diag.Problem)) {

@@ -50,6 +50,11 @@ func (f *Flow) RouteConfigName() string { return f.chain.HTTP.GetRds().GetRouteC
 // That excuses failures, and the filters before a TCP proxy seldom choose a subset, so their settings must say that they do.
 func (f *Flow) FilterMayChooseSubset() bool { return f.chain.FilterMayChooseSubset }
 
+// FilterMayChooseCluster reports whether the flow is a TCP proxy whose connections a filter may send to another cluster.
+func (f *Flow) FilterMayChooseCluster() bool {
+	return f.chain.TCP != nil && fieldclass.MayChooseTCPCluster(f.chain.Listener, f.chain.Filters)
+}
+
 // HasMetadataFilter reports whether a chain has any filter that is able to choose a subset.
 func HasMetadataFilter(c *deployment.Chain) bool {
 	if c.TCP != nil {

@@ -3,7 +3,6 @@ package route
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	healthv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/health_check/v3"
@@ -13,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 )
 
-// IsHealthCheck reports whether a health_check filter answers the requests that a route is written for. m may be nil.
+// IsHealthCheck reports whether a health_check filter answers the requests of a route, whatever the state of its cluster. m may be nil.
 func IsHealthCheck(m *hcmv3.HttpConnectionManager, r *routev3.Route) bool {
 	return slices.ContainsFunc(m.GetHttpFilters(), func(f *hcmv3.HttpFilter) bool {
 		if f.GetDisabled() || !f.GetTypedConfig().MessageIs((*healthv3.HealthCheck)(nil)) {
@@ -22,11 +21,13 @@ func IsHealthCheck(m *hcmv3.HttpConnectionManager, r *routev3.Route) bool {
 
 		check, isReadable := envoyapi.Settings(f.GetTypedConfig()).(*healthv3.HealthCheck)
 		isUnmet := func(h *routev3.HeaderMatcher) bool { return !impliesCondition(r.GetMatch(), h) }
-		return isReadable && !check.GetPassThroughMode().GetValue() && !slices.ContainsFunc(check.GetHeaders(), isUnmet)
+		_, watchesCluster := check.GetClusterMinHealthyPercentages()[r.GetRoute().GetCluster()]
+		answersAlone := isReadable && !check.GetPassThroughMode().GetValue() && !watchesCluster
+		return answersAlone && !slices.ContainsFunc(check.GetHeaders(), isUnmet)
 	})
 }
 
-// impliesCondition takes a prefix such as /healthz to be written for that path, and one that ends in a slash for all below it.
+// impliesCondition reports whether the requests of a route meet a condition. It disregards their query.
 func impliesCondition(match *routev3.RouteMatch, h *routev3.HeaderMatcher) bool {
 	if slices.ContainsFunc(match.GetHeaders(), func(own *routev3.HeaderMatcher) bool { return proto.Equal(own, h) }) {
 		return true
@@ -42,5 +43,5 @@ func impliesCondition(match *routev3.RouteMatch, h *routev3.HeaderMatcher) bool 
 		isMatch, isKnown := envoyapi.MatchString(pattern, path)
 		return isKnown && isMatch
 	}
-	return matches(path) && (!strings.HasSuffix(match.GetPrefix(), "/") || matches(path+"any/path"))
+	return matches(path) && (match.GetPath() != "" || matches(path+"/any/path"))
 }

@@ -38,6 +38,9 @@ func (u Usage) union(v Usage) Usage {
 // OnlyTCP reports whether all that reaches the cluster is the connections of TCP proxies.
 func (u Usage) OnlyTCP() bool { return u.TCP && !u.HTTP }
 
+// OnlyHighPriority reports whether routes lead to the cluster, and all have the priority HIGH.
+func (u Usage) OnlyHighPriority() bool { return u.HighPriority && !u.DefaultPriority }
+
 // OnlyOtherProxy reports whether a proxy such as Redis leads to the cluster, and no HTTP route or TCP proxy does.
 func (u Usage) OnlyOtherProxy() bool { return u.OtherProxy != "" && !u.HTTP && !u.TCP }
 

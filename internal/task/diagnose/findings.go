@@ -97,7 +97,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	stopsCalls := plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject
 	isAdviceOnFile := effect == diag.None && !running
 	switch {
-	case d.isMissedByWalk(f), d.stopsAtFilter(f):
+	case d.isMissedByWalk(f):
 		return Failing
 	case plays(f.Rule, simulated), plays(f.Rule, unrendered), plays(f.Rule, foundByWalk) && effect < diag.Reject:
 		return ""
@@ -109,7 +109,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return "" // that cause also says what becomes of the requests
 	case stopsCalls && len(d.proxies) > 0 && !running: // the client may have an earlier version
 		return NotApplied
-	case stopsCalls, f.FailsRequests && (d.meetsQuestion(f) || d.namesQuestion(f)):
+	case stopsCalls, f.FailsRequests && d.meetsQuestion(f):
 		return Failing
 	case plays(f.Rule, notServed) && !running && d.find("", admindump.OfCluster, f.Resource, clusterMissing) == nil:
 		return Failing

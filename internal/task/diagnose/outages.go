@@ -2,8 +2,6 @@ package diagnose
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
@@ -11,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// meetsQuestion is false for a finding in a listener or an HTTP filter that the requests of a narrowed question do not pass.
+// meetsQuestion is false for a finding in a listener or an HTTP filter that has no part in a narrowed question.
 func (d *diagnosis) meetsQuestion(f *diag.Finding) bool {
 	isStopped := d.Request != nil && !d.path.routed
 	if !d.narrowed() || isStopped || f.ResourceIndex < 0 {
@@ -24,43 +22,38 @@ func (d *diagnosis) meetsQuestion(f *diag.Finding) bool {
 	}
 
 	filter, isInFilter := indexAfter(f.Path, "http_filters")
-	for chain, static := range d.passed {
+	for chain, passed := range d.passed {
 		isSame := chain.Listener.GetName() == f.Resource
 		if isStatic {
-			isSame = position < len(static) && static[position] == chain.Listener
+			isSame = position < len(passed.static) && passed.static[position] == chain.Listener
 		}
-		if isSame && chain.Parts[0].File == f.File && (!isInFilter || d.passesFilter(chain, filter)) {
+		filters := chain.HTTP.GetHttpFilters()
+		passesFilter := filter < len(filters) && passed.filters[filters[filter].GetName()]
+		if isSame && chain.Parts[0].File == f.File && (!isInFilter || passesFilter) {
 			return true
 		}
 	}
 	return false
 }
 
-// namesQuestion reports whether a finding elsewhere, such as in a filter that calls it, is about the named cluster.
-func (d *diagnosis) namesQuestion(f *diag.Finding) bool {
-	return d.Name != "" && strings.Contains(f.Message, strconv.Quote(d.Name))
+// passedChains are the filter chains that the requests of the question pass, or in which a filter calls the named cluster.
+type passedChains map[*deployment.Chain]*passedChain
+
+type passedChain struct {
+	static  []*listenerv3.Listener // of its proxy
+	filters map[string]bool        // those of them that have a part, by name
 }
 
-// stopsAtFilter reports whether a filter refuses the requests to the named cluster. The walk does not examine the filter's own.
-func (d *diagnosis) stopsAtFilter(f *diag.Finding) bool {
-	_, isInFilter := indexAfter(f.Path, "http_filters")
-	return f.FailsRequests && isInFilter && d.Name != "" && d.Request == nil && d.meetsQuestion(f)
-}
-
-// passedChains are the filter chains of the question's requests, each with the static listeners of its proxy.
-type passedChains map[*deployment.Chain][]*listenerv3.Listener
-
-func (p passedChains) add(chain *deployment.Chain, proxy *deployment.Deployment) {
-	p[chain] = nil
-	if proxy.Bootstrap != nil {
-		p[chain] = proxy.Bootstrap.Message.GetStaticResources().GetListeners()
+func (p passedChains) add(chain *deployment.Chain, proxy *deployment.Deployment, filters ...string) {
+	if p[chain] == nil {
+		p[chain] = &passedChain{filters: map[string]bool{}}
 	}
-}
-
-// passesFilter reports whether a chain's HTTP filter is on for the question. The walk names only those that may answer a request.
-func (d *diagnosis) passesFilter(chain *deployment.Chain, index int) bool {
-	filters := chain.HTTP.GetHttpFilters()
-	return index < len(filters) && d.filters[filters[index].GetName()]
+	if proxy.Bootstrap != nil {
+		p[chain].static = proxy.Bootstrap.Message.GetStaticResources().GetListeners()
+	}
+	for _, name := range filters {
+		p[chain].filters[name] = true
+	}
 }
 
 // indexAfter returns the index that follows a field in a path.

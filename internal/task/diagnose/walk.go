@@ -29,6 +29,7 @@ type walk struct {
 	endpointsMissing map[string]bool                 // by cluster
 	shownByProxies   map[string]bool                 // by cluster: whether every running proxy that has it shows its endpoints
 	weightKeys       map[weightedCluster]string      // see findWeightKeys
+	needed           map[string]bool                 // the clusters without which a filter refuses the requests of the question
 	servedSubsets    examinedSubsets
 	labels           labelindex.Cache
 	emptyUnused      []string
@@ -83,6 +84,7 @@ func (d *diagnosis) followTraffic() error {
 	}
 	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
 	w.shownByProxies = map[string]bool{}
+	w.needed = map[string]bool{}
 	w.weightKeys = map[weightedCluster]string{}
 	w.servedSubsets = examinedSubsets{}
 	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
@@ -167,7 +169,7 @@ func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin
 	case r == nil:
 	case r.IsAggregate():
 		w.reached[r] = true
-	case !w.asksAbout(t.Cluster, r):
+	case !w.asksAbout(t.Cluster, r) && !w.isNeededCall(from):
 		w.reached[r] = true
 		return nil
 	case !w.needsSimulation(t, r, o.Clusters): // most clusters of a large proxy
@@ -261,7 +263,7 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 		p.elsewhere = p.resource == nil && o.MayBeElsewhere != nil && o.MayBeElsewhere(share.Name)
 		p.earlierMembers = earlierMembers(share, o.Clusters)
 		asksAboutAggregate := share.Aggregate != "" && w.named[share.Aggregate]
-		if asksAboutAggregate || w.asksAbout(share.Name, p.resource) {
+		if asksAboutAggregate || w.asksAbout(share.Name, p.resource) || w.isNeededCall(from) {
 			d, _ := o.Clusters.(*deployment.Deployment)
 			p.retriesOtherPriorities = w.Endpoints != nil && d.RetriesOtherPriorities(share.Name)
 			p.collect(split)

@@ -45,19 +45,21 @@ type calls struct {
 }
 
 type chainFilter struct {
-	chain *deployment.Chain
-	name  string
+	chain   *deployment.Chain
+	name    string
+	isAsked bool // the question is about the requests
 }
 
 // passFilters records the filters that the requests of a split pass, and the clusters that those call.
 func (w *walk) passFilters(p *workspace.Proxy, split *simulate.Split, found *calls) {
 	chain := p.ChainOf(split)
-	if chain != nil && w.asksAboutRoute(split) {
-		w.passed.add(chain, p.Deployment)
+	isAsked := w.asksAboutRoute(split)
+	if chain != nil && isAsked {
+		w.passed.add(chain, p.Deployment, split.Filters...)
 	}
 
 	ofEnvoy := chain != nil && chain.Filters != nil && w.Client == diag.Envoy
-	if ofEnvoy && route.AnswersNothing(chain.HTTP) && w.asksAboutRoute(split) {
+	if ofEnvoy && route.AnswersNothing(chain.HTTP) && isAsked {
 		w.add(Cause{
 			Code: ruleRouterMissing, Effect: Failing, Subject: chain.Name, stage: atRoute, proxy: w.runningProxy(p.File),
 			Message: fmt.Sprintf("listener %q has no http_filters, so no request is answered", chain.Name), Fix: fixOf(ruleRouterMissing),
@@ -65,15 +67,23 @@ func (w *walk) passFilters(p *workspace.Proxy, split *simulate.Split, found *cal
 		})
 	}
 	for _, name := range split.Filters {
-		if w.asksAboutRoute(split) {
+		if isAsked {
 			w.filters[name] = true
 		}
-		if chain == nil || found.seen[chainFilter{chain, name}] {
+		if chain == nil || found.seen[chainFilter{chain, name, isAsked}] {
 			continue
 		}
-		found.seen[chainFilter{chain, name}] = true
+		found.seen[chainFilter{chain, name, isAsked}] = true
 		for _, config := range slices.Concat(configsNamed(chain.Filters.GetFilters(), name), configsNamed(chain.HTTP.GetHttpFilters(), name)) {
-			found.all = append(found.all, callsOf(chain, name, config)...)
+			for _, c := range callsOf(chain, name, config) {
+				if w.named[c.cluster] {
+					w.passed.add(chain, p.Deployment, name)
+				}
+				if isAsked && c.effect == Failing {
+					w.needed[c.cluster] = true
+				}
+				found.all = append(found.all, c)
+			}
 		}
 	}
 }
@@ -180,6 +190,11 @@ func effectOfFailedCall(config proto.Message) Effect {
 		return Possible
 	}
 	return Failing
+}
+
+// isNeededCall reports whether requests are those of a filter, and the requests to the named cluster fail with them.
+func (w *walk) isNeededCall(from origin) bool {
+	return w.Name != "" && from.call != nil && w.needed[from.call.cluster]
 }
 
 // examineCalls examines each cluster that filters call, for the filter that suffers most from its failure.

@@ -286,6 +286,9 @@ func (r *round) old(name, file string) bool {
 func (r *round) place(name, file string, a servedAssignment) (why string) {
 	if other, ok := r.next[name]; ok {
 		if other.ClusterName() != a.ClusterName() && proto.Equal(other.Message, a.Message) {
+			if r.sharers(name) != nil { // see reportSharers
+				return ""
+			}
 			return fmt.Sprintf("cluster %q shares it with %q, and %s", a.ClusterName(), other.ClusterName(), oneClusterEach)
 		}
 		return "the name is already served from " + other.file

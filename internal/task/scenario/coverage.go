@@ -21,7 +21,8 @@ func withSpares(subjects []Subject) []Subject {
 	for i, s := range subjects {
 		d, _ := s.Options.Clusters.(*deployment.Deployment)
 		if name := s.cluster(); name != "" {
-			isCovered := d.IsOnlyMember(name) && !slices.ContainsFunc(d.AggregatesOver(name), isLeftOut)
+			hasOnlyAggregates := d.IsOnlyMember(name) && !d.MayCall(name) && !d.HasUnknownRoutes()
+			isCovered := hasOnlyAggregates && !slices.ContainsFunc(d.AggregatesOver(name), isLeftOut)
 			subjects[i].isSpare = isCovered || d.IsIdle(s.Resource, []diag.Client{s.Client})
 		}
 	}
@@ -63,7 +64,8 @@ func (o *Outcome) checkTraced(subjects []Subject) error {
 // hidesOutcome reports whether all requests of a result are untraced. A cluster that finds its own hosts has nothing to check, and
 // in a translated mesh, what is not in the input never fails a check.
 func hidesOutcome(s Subject, r *simulate.Result) bool {
-	if r.Verdict == diag.NotApplicable || s.Options.MayBeElsewhere != nil {
+	isAggregate := r.Route == nil && len(r.Clusters) > 0 // it is left out like its members, whose hosts come from a server
+	if isAggregate || r.Verdict == diag.NotApplicable || s.Options.MayBeElsewhere != nil {
 		return false
 	}
 

@@ -21,6 +21,8 @@ type Plan struct {
 	Capacity float64            // requests per second that one host can serve; 0 for no limit
 	// MaxFailed, if set, is the share of requests that may fail, as simulated and after each of the Failures.
 	MaxFailed *float64
+	// ChecksSpares applies MaxFailed even to a cluster that gets no requests, because the user has named it.
+	ChecksSpares bool
 	// Assertions must hold for each result that has shares.
 	Assertions []*assertion.Assertion
 	// Question has the what-ifs in words. Run adds what the other fields ask for.
@@ -64,7 +66,7 @@ func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 		return nil, err
 	}
 
-	if p.MaxFailed != nil {
+	if p.MaxFailed != nil && !p.ChecksSpares {
 		subjects = withSpares(subjects)
 	}
 

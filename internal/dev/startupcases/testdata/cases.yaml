@@ -602,3 +602,19 @@ cases:
     ROUTES: '$ANSWER'
   rule: cluster-unknown
   status: 200
+- name: undefined cluster behind a script that changes the route
+  set:
+    ROUTES: '{match: {prefix: /, headers: [{name: x-a}]}, route: {cluster: web}}, {match: {prefix: /}, route: {cluster: gone}}'
+    ROUTING: 'validate_clusters: false'
+    FILTERS: '$LUA'
+    SCRIPT: 'h:headers():add(''x-a'', ''1'')'
+  rule: route-cluster-unknown
+  status: 200
+- name: health check filter that watches the empty cluster of its route
+  set:
+    ROUTES: '{match: {path: /}, route: {cluster: empty}}'
+    FILTERS: '$PROBE'
+    PASSES: 'false, cluster_min_healthy_percentages: {empty: {value: 50}}'
+  rule: destination-without-hosts
+  outage: true
+  status: 503

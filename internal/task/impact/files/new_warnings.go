@@ -77,7 +77,7 @@ func hasBaseline(p result.FilePair, isWhole bool) bool {
 func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 	var was, now []diag.Finding
 	for _, f := range warningsIn(c.New.Workspace.Findings(p.New), match.ClientsOfFiles(p)) {
-		if f.Rule == "eds-no-endpoints" { // an old empty file is not new once it gets a route, which is judged itself
+		if f.Rule == "eds-no-endpoints" { // a route to an old empty file has a reason of its own, as in TestDeadRoutes
 			f.Severity = diag.Warning
 		}
 

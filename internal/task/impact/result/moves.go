@@ -202,16 +202,17 @@ func (m Moves) changesWeights() bool {
 	return false
 }
 
-// HasHeavyNewcomer reports whether requests go to a new host or locality that is heavier than every old one of its cluster.
+// HasHeavyNewcomer reports whether requests go to a new host or locality that is heavier than every old one of its priority.
 func (m Moves) HasHeavyNewcomer() bool {
-	heaviest := map[string]uint32{} // by cluster
+	heaviest := map[pool]uint32{}
 	for _, h := range m.hosts {
 		if h.was != nil {
-			heaviest[h.was.Cluster] = max(heaviest[h.was.Cluster], h.was.Weight, 1)
+			priority := pool{cluster: h.was.Cluster, priority: h.was.Priority}
+			heaviest[priority] = max(heaviest[priority], h.was.Weight, 1)
 		}
 	}
 	for _, h := range m.hosts {
-		if old, hadHosts := heaviest[h.latest().Cluster]; hadHosts && h.was == nil && h.after > 0 && h.now.Weight > old {
+		if old := heaviest[h.region().whole()]; old > 0 && h.was == nil && h.after > 0 && h.now.Weight > old {
 			return true
 		}
 	}
@@ -219,16 +220,19 @@ func (m Moves) HasHeavyNewcomer() bool {
 	clear(heaviest)
 	before := localityWeights(m.traffic.Before)
 	for locality, weight := range before {
-		heaviest[locality.cluster] = max(heaviest[locality.cluster], weight.value, 1)
+		heaviest[locality.whole()] = max(heaviest[locality.whole()], weight.value, 1)
 	}
 	for locality, weight := range localityWeights(m.traffic.After) {
 		_, isOld := before[locality]
-		if old := heaviest[locality.cluster]; !isOld && !weight.countsHosts && old > 0 && weight.value > old {
+		if old := heaviest[locality.whole()]; old > 0 && !isOld && !weight.countsHosts && weight.value > old {
 			return true
 		}
 	}
 	return false
 }
+
+// whole returns the priority that a pool is a part of.
+func (p pool) whole() pool { return pool{cluster: p.cluster, priority: p.priority} }
 
 type localityWeight struct {
 	value       uint32 // 0 if it is ignored

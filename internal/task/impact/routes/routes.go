@@ -100,11 +100,20 @@ func (c *chainComparison) compareVersions(r *result.Result, was, now node, order
 	return c.checkAborts(r, was, now)
 }
 
-// hiddenDestinationChanges finds the changes to a route's clusters that its shares do not show, such as their order.
+// hiddenDestinationChanges finds the changes to the clusters of a route or TCP proxy that its shares do not show: their order, or
+// any change if a filter may answer first or choose another cluster.
 func (c *chainComparison) hiddenDestinationChanges(was, now node) (changes []diff.Change) {
-	for _, d := range c.differences(c.proxies, was.route().GetRoute(), now.route().GetRoute(), protodiff.Options{}) {
-		if d.Through("weighted_clusters", "metadata_match") && measure.EffectOf(&d) != diff.NoEffect {
-			change := measure.ChangeOf(c.Comparison, diff.Route, &d, was.at.Field("route"), now.at.Field("route"))
+	before, after := proto.Message(was.route().GetRoute()), proto.Message(now.route().GetRoute())
+	oldPlace, newPlace := was.at.Field("route"), now.at.Field("route")
+	_, wasTCP := was.Message.(*tcpv3.TcpProxy)
+	if _, isTCP := now.Message.(*tcpv3.TcpProxy); isTCP && wasTCP && now.Flow.FilterMayChooseCluster() {
+		before, after, oldPlace, newPlace = was.Message, now.Message, was.at, now.at
+	}
+
+	for _, d := range c.differences(c.proxies, before, after, protodiff.Options{}) {
+		isRenamed := d.Name() == "cluster" && d.Old != "" && d.New != ""
+		if (isRenamed || d.Through("weighted_clusters", "metadata_match")) && measure.EffectOf(&d) != diff.NoEffect {
+			change := measure.ChangeOf(c.Comparison, diff.Route, &d, oldPlace, newPlace)
 			change.Field = string(d.Fields[0].Name())
 			changes = append(changes, change)
 		}
