@@ -109,6 +109,8 @@ type Resource struct {
 	OldTypeRequested bool
 	// Followed: it came from the EDS file that a bootstrap names.
 	Followed bool
+	// WasFollowed takes the place of Followed if that file is reported on its own.
+	WasFollowed bool
 	// NamedBy is the entry of the cluster whose EDS file it stands in, with the problems of that cluster's own file; else nil.
 	NamedBy *Resource
 	// References are the files that the config sources of this bootstrap, listener or cluster name.
@@ -315,3 +317,6 @@ func aggregatesOf(clusters []*Cluster) map[string]*Cluster {
 	}
 	return out
 }
+
+// IsLoadedByPath reports whether a bootstrap names the file of an assignment.
+func (r *Resource) IsLoadedByPath() bool { return r.Followed || r.WasFollowed }

@@ -86,7 +86,7 @@ func (known spareness) excuses(c *lint.Context, rule string) bool {
 // a matter of course, so that counts only in a file that the proxy loads, and only if requests are known to arrive.
 func mayBeSpare(c *lint.Context, f fault) bool {
 	isIdled := c.EndpointsUsed() && hostload.IsEmptyOrDrained(c.Resource)
-	if isIdled && !c.Resource.Followed {
+	if isIdled && !c.Resource.IsLoadedByPath() {
 		return true
 	}
 

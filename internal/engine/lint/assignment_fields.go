@@ -27,7 +27,7 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 	root := diag.Path{}
 	if c.ClusterType() == policy.TypeEDS && c.EndpointsUsed() && isEmpty(c) && !slices.ContainsFunc(c.Resource.Problems, explainsEmptiness) {
 		p := problemf("eds-no-endpoints", root.Field("endpoints"), "the assignment has no endpoints: Envoy removes all existing ones")
-		if c.Resource.Followed && !c.onlyGRPC() && !isBlackHole(c.ClusterName()) {
+		if c.Resource.IsLoadedByPath() && !c.onlyGRPC() && !isBlackHole(c.ClusterName()) {
 			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), c.showsHosts(c.Resource)
 		}
 		report(p)

@@ -133,7 +133,7 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	}
 	p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
 		"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
-	if hostload.IsEmptyOrDrained(target) && !target.Followed || !r.c.showsHosts(target) {
+	if hostload.IsEmptyOrDrained(target) && !target.IsLoadedByPath() || !r.c.showsHosts(target) {
 		r.isNeeded = nil
 	}
 	r.reportFailures(r.c.withPairing(p, target, r.routes()))

@@ -130,7 +130,7 @@ func (s *selection) moveFrom(neighbour *File) {
 		if r.File != neighbour.Name {
 			holders[r.File] = holder
 		}
-		r.Followed = r.File != holder.Name
+		r.WasFollowed, r.Followed = r.IsLoadedByPath(), r.File != holder.Name
 		s.resources[r] = true
 		holder.Resources = append(holder.Resources, r)
 		holder.Skipped = false
