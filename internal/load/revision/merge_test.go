@@ -22,10 +22,12 @@ import (
 
 const hostsHeader = "cluster_name: %s\nendpoints:\n- lb_endpoints:\n"
 
-// randomHost returns lines of which most are the same for every host, so that algorithms differ in how they align them.
-func randomHost(r *rand.Rand) string {
-	const format = "  - endpoint:\n      address:\n        socket_address:\n          address: 10.%d.%d.1\n          port_value: 80\n    load_balancing_weight: 1\n"
-	return fmt.Sprintf(format, r.IntN(250), r.IntN(250))
+// randomHost returns lines of which most are the same for every host of a file, so that algorithms differ in how they align them.
+// Those of other files differ, or git would take one file for another's new name.
+func randomHost(r *rand.Rand, file string) string {
+	const format = "  - endpoint:\n      hostname: %s\n      address:\n        socket_address:\n" +
+		"          address: 10.%d.%d.1\n          port_value: 80\n    load_balancing_weight: 1\n"
+	return fmt.Sprintf(format, strings.Repeat(originalName(file)+".", 30), r.IntN(250), r.IntN(250))
 }
 
 // changeAtRandom edits, renames and deletes some files of the checkout.
@@ -45,7 +47,7 @@ func changeAtRandom(t *testing.T, r *rand.Rand, side string) {
 
 		switch r.IntN(4) {
 		case 0:
-			parts = slices.Insert(parts, at, strings.ReplaceAll(randomHost(r), "\n", lineEnd))
+			parts = slices.Insert(parts, at, strings.ReplaceAll(randomHost(r, name), "\n", lineEnd))
 		case 1:
 			parts = slices.Delete(parts, at, at+1)
 		case 2:
@@ -91,7 +93,7 @@ func TestTheNewSideIsWhatGitMergeGives(t *testing.T) {
 				name := fmt.Sprint("web", i)
 				original["eds/"+name+".yaml"] = fmt.Sprintf(hostsHeader, name)
 				for range 8 {
-					original["eds/"+name+".yaml"] += randomHost(r)
+					original["eds/"+name+".yaml"] += randomHost(r, name+".yaml")
 				}
 			}
 			commitAll := func() {
