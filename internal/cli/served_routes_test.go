@@ -31,8 +31,8 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 		why, gate    int
 		says         string
 	}{
-		{"health path", "grpc", reply("path: /healthz"), 0, 0, "no cause found"},
-		{"health prefix", "grpc", reply("prefix: /healthz"), 0, 0, "none of your gRPC methods matches"},
+		{"health path", "grpc-go", reply("path: /healthz"), 0, 0, "no cause found"},
+		{"health prefix", "grpc-go", reply("prefix: /healthz"), 0, 0, "none of your gRPC methods matches"},
 		{"reply to a method", "grpc", reply("path: /shop.Cart/Add"), 1, 1, "does not forward"},
 		{"reply to everything", "grpc", reply("prefix: /"), 1, 1, "does not forward"},
 		{"only a skipped route", "grpc", grpc.with("cluster: web", "cluster_header: x-cluster"), 1, 1, "skips routes with cluster_header"},
@@ -59,7 +59,7 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 			t.Parallel()
 			server := []string{c.served.asServer(t, ordinaryADS), "--plaintext", "--client", c.client}
 			causes, _, why := runMain(t, append([]string{"why"}, server...)...)
-			report, _, gate := runMain(t, append([]string{"diff", "--gate=harm", bases[c.client].asFiles(t)}, server...)...)
+			report, _, gate := runMain(t, append([]string{"diff", "--gate=harm", bases[strings.TrimSuffix(c.client, "-go")].asFiles(t)}, server...)...)
 			if why != c.why || gate != c.gate || !strings.Contains(causes+report, c.says) {
 				t.Errorf("why exits %d and the gate %d, want %d, %d and %q:\n%s%s", why, gate, c.why, c.gate, c.says, causes, report)
 			}

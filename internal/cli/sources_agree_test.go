@@ -195,14 +195,15 @@ func answerOfCommands(t *testing.T, client diag.Client, source ...string) (a sou
 }
 
 func answerOfLibrary(snapshot edscheck.Snapshot, client diag.Client) (a sourceAnswer) {
-	report := edscheck.ValidateSnapshot(snapshot, edscheck.Options{Client: client})
+	options := edscheck.Options{Client: client, Libraries: diag.AllLibraries}
+	report := edscheck.ValidateSnapshot(snapshot, options)
 	for _, f := range report.Findings {
 		a.addFinding(f.Severity, f.Rule, f.Resource)
 	}
 	for _, r := range report.Resources {
 		a.addVerdict(r.Verdicts[client].Kind, r.Verdicts[client].Message, r.Name)
 	}
-	results, _ := edscheck.SimulateSnapshot(snapshot, edscheck.Options{Client: client}) // a cluster with an error has no shares
+	results, _ := edscheck.SimulateSnapshot(snapshot, options) // a cluster with an error has no shares
 	for _, r := range results {
 		for _, e := range r.Endpoints {
 			a.addShare("", r.Name, e.Address, e.Share)

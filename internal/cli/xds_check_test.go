@@ -133,10 +133,11 @@ func TestFetchJudgesForClient(t *testing.T) {
 		want int
 	}{
 		{[]string{"--server", addr, "--plaintext"}, exit.Findings},
-		{[]string{"--server", addr, "--plaintext", "--client", "grpc"}, 0},
-		{[]string{"--server", addr, "--plaintext", "--as", "grpc"}, 0},
+		{[]string{"--server", addr, "--plaintext", "--client", "grpc-go"}, 0},
+		{[]string{"--server", addr, "--plaintext", "--as", "grpc", "--client", "grpc-go"}, 0},
+		{[]string{"--server", addr, "--plaintext", "--as", "grpc"}, exit.Findings},
 		{[]string{"--server", addr, "--plaintext", "--as", "grpc", "--client", "envoy"}, exit.Findings},
-		{[]string{"--bootstrap", bootstrap}, 0},
+		{[]string{"--bootstrap", bootstrap, "--client", "grpc-go"}, 0},
 		{[]string{"--bootstrap", bootstrap, "--client", "all"}, exit.Findings},
 	}
 	for _, tt := range tests {

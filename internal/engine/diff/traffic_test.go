@@ -39,7 +39,7 @@ func shift(before, after float64) diff.Shift {
 func checkTraffic(t *testing.T, got, want diff.Traffic) {
 	t.Helper()
 	ignored := cmpopts.IgnoreFields(diff.Traffic{}, "Client", "OldVerdict", "NewVerdict", "Notes", "Before", "After")
-	if d := cmp.Diff(want, got, ignored, cmpopts.EquateEmpty(), cmpopts.EquateApprox(0, 1e-12)); d != "" {
+	if d := cmp.Diff(want, got, ignored, cmpopts.IgnoreUnexported(diff.Traffic{}), cmpopts.EquateEmpty(), cmpopts.EquateApprox(0, 1e-12)); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
 	}
 }

@@ -114,7 +114,7 @@ func TestFilters(t *testing.T) {
 	service := func(cluster string) string { return "grpc_service: {envoy_grpc: {cluster_name: " + cluster + "}}" }
 	authz := func(fields ...string) files { return through(filter("ext_authz.v3.ExtAuthz", fields...)) }
 	limit := func(fields ...string) files {
-		fields = append(fields, "domain: d", "rate_limit_service: {"+service("auth")+"}")
+		fields = append(fields, "domain: d", "rate_limits: [{actions: [{remote_address: {}}]}]", "rate_limit_service: {"+service("auth")+"}")
 		return through(filter("ratelimit.v3.RateLimit", fields...))
 	}
 	override := typed("extensions.filters.http.ext_authz.v3.ExtAuthzPerRoute", "check_settings: {"+service("auth")+"}")
