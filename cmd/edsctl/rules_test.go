@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cli"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -112,7 +114,13 @@ func (in lintInput) validate(t *testing.T) []finding {
 			return ""
 		},
 	}
-	cli.Main(t.Context(), env, slices.Concat([]string{"validate", "--output", "json", in.path()}, in.pages, in.flags))
+	if _, err := os.Stat(filepath.Join(in.path(), config.ProjectFile)); err == nil { // it applies only to the working directory
+		cmd := exec.CommandContext(t.Context(), "edsctl", "validate", "--output", "json")
+		cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = in.path(), []string{}, &stdout, &stderr
+		_ = cmd.Run() // a bad input fails, and any other failure leaves no JSON
+	} else {
+		cli.Main(t.Context(), env, slices.Concat([]string{"validate", "--output", "json", in.path()}, in.pages, in.flags))
+	}
 	var out struct{ Findings []finding }
 	if err := json.Unmarshal(stdout.Bytes(), &out); err != nil {
 		t.Fatalf("%s: %v\n%s%s", in.path(), err, stdout.Bytes(), stderr.Bytes())

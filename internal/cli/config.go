@@ -26,9 +26,7 @@ func loadConfigs(env *console.Process, root *cobra.Command) {
 		if name == "" || err != nil {
 			return nil, err
 		}
-		return loadProject(name, func() config.Known {
-			return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: fileflags.PathFlags()}
-		})
+		return loadProject(name, func() config.Known { return fileflags.ProjectSettings(root) })
 	})
 	env.UserConfig = sync.OnceValues(func() (*config.File, error) {
 		dir, err := env.UserConfigDir()
@@ -39,7 +37,7 @@ func loadConfigs(env *console.Process, root *cobra.Command) {
 			return nil, nil // nor in one that cannot be entered, such as root's in many containers
 		}
 		return config.Load(filepath.Join(dir, "edsctl", "config.yaml"), func() config.Known {
-			return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.SettableFlags(root), PathFlags: fileflags.PathFlags()}
+			return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.SettableFlags(root), PathFlags: fileflags.PathFlags(), IsPersonal: true}
 		})
 	})
 }

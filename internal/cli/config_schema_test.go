@@ -50,11 +50,17 @@ func configSchema(root *cobra.Command) map[string]any {
 	})
 	override["type"], override["required"] = "object", []string{"paths"}
 	environment := object(map[string]any{
-		"paths": describe("its files, directories and globs; a later one replaces the resources of an earlier one", ref("globs")),
+		"paths":  describe("its files, directories and globs; a later one replaces the resources of an earlier one", ref("globs")),
+		"flags":  describe("its limits and its client", flags(config.EnvironmentFlags())),
+		"assert": ref("assert"),
+		"render": describe("the command that prints its configuration; it runs only with --allow-render", map[string]any{"type": "string", "minLength": 1}),
 	})
-	environment["type"], environment["required"] = "object", []string{"paths"}
+	environment["type"] = "object"
+	environment["anyOf"] = []any{map[string]any{"required": []string{"paths"}}, map[string]any{"required": []string{"render"}}}
+	conditions := map[string]any{"type": "array", "minItems": 1, "items": map[string]any{"type": "string"}}
 	schema := object(map[string]any{
 		"rules":   ref("rules"),
+		"assert":  ref("assert"),
 		"exclude": describe("files and folders that a directory or a glob does not bring in", ref("globs")),
 		"flags":   describe("values of flags that neither the command line nor the environment sets", flags(flagset.ProjectFlags(root))),
 		"environments": describe("the files that are deployed together, by a name of your choice",
@@ -65,7 +71,9 @@ func configSchema(root *cobra.Command) map[string]any {
 	schema["$id"] = "https://github.com/edsctl/edsctl/raw/main/docs/edsctl-config.schema.json"
 	schema["title"] = "edsctl configuration"
 	schema["$defs"] = map[string]any{
-		"rules":  describe("severity of a rule, whatever its effects", object(rules)),
+		"rules": describe("severity of a rule, whatever its effects", object(rules)),
+		"assert": describe("conditions of simulate --assert that must always hold, by the name of an assignment, in which * matches any text",
+			map[string]any{"type": []string{"object", "null"}, "additionalProperties": conditions}),
 		"level":  map[string]any{"enum": flagset.SeverityNames()},
 		"globs":  map[string]any{"type": []string{"array", "null"}, "items": map[string]any{"type": "string", "minLength": 1}},
 		"value":  map[string]any{"anyOf": []any{ref("scalar"), map[string]any{"type": "array", "items": ref("scalar")}}},
@@ -107,11 +115,12 @@ func TestConfigSchemaAgreesWithReader(t *testing.T) {
 		t.Fatal(err)
 	}
 	root := docsRoot()
-	known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: fileflags.PathFlags()}
+	known := fileflags.ProjectSettings(root)
 	files, err := filepath.Glob(testcache.Path(t, "testdata/config/*.yaml"))
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d files, %v", len(files), err)
 	}
+	files = append(files, testcache.Path(t, "../../testdata/example/repository/.edsctl.yaml"))
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			data, err := os.ReadFile(file)
@@ -128,7 +137,7 @@ func TestConfigSchemaAgreesWithReader(t *testing.T) {
 			}
 			schemaErr := schema.Validate(value)
 			_, readErr := config.Parse(file, data, known)
-			if strings.HasPrefix(filepath.Base(file), "ok-") {
+			if !strings.HasPrefix(filepath.Base(file), "bad-") {
 				if schemaErr != nil || readErr != nil {
 					t.Errorf("schema: %v; reader: %v", schemaErr, readErr)
 				}

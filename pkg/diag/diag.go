@@ -188,6 +188,8 @@ type Finding struct {
 	// ByLibrary groups the selected libraries of gRPC by their effects, the strongest first, which is that of Clients[GRPC].
 	// It is nil if the finding speaks of gRPC as a whole.
 	ByLibrary []LibraryEffect
+	// Environments are those of the project's settings that the finding concerns.
+	Environments []string
 }
 
 // IsInvalid reports whether the finding is an error other than an outage. A configuration with an outage is still valid, so it

@@ -19,6 +19,7 @@ import (
 // envoyContext is what decides where requests go beside the assignment. The zero value is a cluster without any
 // configuration, under the newest Envoy.
 type envoyContext struct {
+	withoutSubsets    bool
 	version           int
 	asDocumented      bool
 	noGradualFailover bool // disable_overprovisioning is followed
@@ -84,6 +85,9 @@ func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Inp
 		p := d.GetDropPercentage()
 		in.Drops = append(in.Drops, envoy.Drop{Category: d.GetCategory(), Numerator: p.GetNumerator(),
 			Denominator: denominator(p.GetDenominator().Number())})
+	}
+	if c.withoutSubsets {
+		in.Policy.Subset, in.Policy.Inside = nil, nil
 	}
 	in.Groups = envoyGroups(cla, in.Policy.Subset != nil || in.Policy.Inside != nil)
 	if c.strictDNS {

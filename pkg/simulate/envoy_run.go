@@ -172,7 +172,7 @@ const maxTieNotes = 8
 // envoyContext collects what is known around the assignment; the options win over the bootstrap. Errors: those of resolve.
 func (s *run) envoyContext() (envoyContext, error) {
 	c := envoyContext{
-		version: s.version(), asDocumented: oldapi.IsResolved(s.resource) || s.o.Force, cluster: s.cluster(),
+		withoutSubsets: s.o.WithoutSubsets, version: s.version(), asDocumented: oldapi.IsResolved(s.resource) || s.o.Force, cluster: s.cluster(),
 		static: s.kind == kindStatic, logicalDNS: s.kind == kindLogicalDNS, strictDNS: s.kind == kindStrictDNS,
 		keepCopies:   s.kind != kindEDS || s.resource.Reported(),
 		runtime:      s.runtime(),

@@ -85,6 +85,8 @@ type Options struct {
 	// SmallTables makes a large hash ring or Maglev table as small as Maglev's default. It is for callers that ask only whether
 	// requests are served, and not for the exact shares of hosts.
 	SmallTables bool
+	// WithoutSubsets computes the shares of the whole cluster, as if it had no subsets.
+	WithoutSubsets bool
 	// OnlySubset, if set, lets Envoy's result leave out the hosts that the metadata match does not select. Its shares, verdict and
 	// notes stay the same, but it has no hash table, and its priorities and localities do not count every host. It saves the
 	// work for a cluster's other subsets.

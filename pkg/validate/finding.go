@@ -135,3 +135,6 @@ func digestOf(parts ...string) digest {
 	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00") + "\x00"))
 	return digest(sum[:16])
 }
+
+// Fingerprint returns the fingerprint for a finding that another package makes.
+func Fingerprint(f *diag.Finding) string { return fingerprint(f) }

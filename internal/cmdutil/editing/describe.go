@@ -41,7 +41,7 @@ func (r *Request) Judge(e *Planned) Judged {
 		report.Unapplied = r.unapplied(judged, after)
 	}
 	verdict := judged.Judge(report, rewrite.Proposal{
-		After: after, Settings: t.settings, MaxLoad: r.Flags.sync.limit(),
+		After: after, Settings: t.settings, MaxLoad: r.loadLimit(t.Environments()),
 		Tolerance: r.Flags.tolerance(), StatesOutage: e.statesOutage, Force: r.Force,
 	})
 

@@ -21,7 +21,11 @@ func RefusalError(file string, refusal *rewrite.Refusal, advice ...string) error
 		advice = []string{refusal.Advice}
 	}
 	err := fmt.Errorf("%s: nothing was written because %s", file, refusal.Reason)
-	return exit.WithCode(exit.Findings, hint.With(err, append(advice, forceHint)...))
+	code := exit.Findings
+	if refusal.Kind == rewrite.CostlyAssertions {
+		code = exit.Usage
+	}
+	return exit.WithCode(code, hint.With(err, append(advice, forceHint)...))
 }
 
 // Err returns the error for an edit that may not be written, or nil.

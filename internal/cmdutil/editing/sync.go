@@ -4,17 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/task/rewrite"
 )
 
@@ -33,11 +36,23 @@ func (o *syncOptions) bind(cmd *cobra.Command) {
 	cmd.Flags().Var(&o.maxLoad, "max-load", "sync: refuse to multiply a host's load by more (default 2)")
 }
 
-func (o *syncOptions) limit() float64 {
-	if o.maxLoad.IsSet {
-		return o.maxLoad.Factor
+// loadLimit returns --max-load if it is explicit, and otherwise the lowest limit among the environments of a file.
+func (r *Request) loadLimit(environments []config.Environment) float64 {
+	general := hostload.DefaultLimit
+	if r.Flags.sync.maxLoad.IsSet {
+		general = r.Flags.sync.maxLoad.Factor
 	}
-	return hostload.DefaultLimit
+
+	if len(environments) == 0 || flagset.IsExplicit(r.Cmd.Flags().Lookup("max-load")) {
+		return general
+	}
+	return slices.Min(grouping.Map(environments, func(e config.Environment) float64 {
+		var own flagset.LoadFlag
+		if own.Set(e.Flags["max-load"].Text()) != nil { // it has none
+			return general
+		}
+		return own.Factor
+	}))
 }
 
 // syncPlanner reads the list, before any file is locked, and returns the function that applies it to a file.
@@ -74,7 +89,7 @@ func (r *Request) syncPlanner(ctx context.Context, name string) (planner, error)
 			List:     list,
 			ListName: name,
 			Service:  r.Flags.sync.TableService(list),
-			MaxLoad:  r.Flags.sync.limit(),
+			MaxLoad:  r.loadLimit(t.Environments()),
 			Prune:    r.Flags.prune,
 			Settings: t.PlanningSettings(t.settings),
 		}

@@ -89,7 +89,7 @@ func Configured(ctx context.Context, env *console.Process) (workspace.Config, er
 	}
 
 	settings, err := env.ProjectConfig()
-	return workspace.Config{Input: input.Options{Exclude: settings.Excluded}, PathMap: o.PathMap, Settings: settings, ExcludedByFlag: o.Excluded()}, err
+	return workspace.Config{Input: input.Options{Exclude: settings.Excluded}, PathMap: o.PathMap, Settings: settings, Assertions: workspace.NewAssertions(settings), ExcludedByFlag: o.Excluded()}, err
 }
 
 func parseGlob(s string) (string, error) {

@@ -2,35 +2,112 @@ package fileflags
 
 import (
 	"context"
+	"crypto/sha256"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 
+	"github.com/bmatcuk/doublestar/v4"
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/load/rendering"
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/checkout"
+	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
 // renderingOptions are the commands whose outputs are inputs.
 type renderingOptions struct {
-	Commands []rendering.Command
+	Commands []rendering.Command // of --render
+
+	allowRender bool
 }
 
 func (o *renderingOptions) BindRender(cmd *cobra.Command) {
 	const help = "run a program such as helm or kustomize, and read its output instead of the files that it uses (repeatable)"
 	flagset.ListVar(cmd.Flags(), &o.Commands, "render", "[NAME=]COMMAND", help, rendering.Parse)
 	flagset.NoEnv(cmd.Flags(), "render") // a repository must not choose a program to run
+
+	cmd.Flags().BoolVar(&o.allowRender, config.ConsentFlag, false, "run the render commands of the environments in .edsctl.yaml, which trusts the checkout")
+	flagset.NoProject(cmd.Flags(), config.ConsentFlag)
 }
 
-// RunRenderings runs the commands in a copy of the checkout.
-func (o *Files) RunRenderings(ctx context.Context) (rendering.Outputs, error) {
-	if len(o.Commands) == 0 {
+// CommandsFor returns those of --render, and those of the environments that some paths select. It fails if there are any of the
+// latter, and they are not allowed. settings may be nil.
+func (o *renderingOptions) CommandsFor(settings *config.File, paths []string) ([]rendering.Command, error) {
+	commands := slices.Clone(o.Commands)
+	var refused []error
+	for _, e := range settings.Declared() {
+		isTyped := slices.ContainsFunc(o.Commands, func(c rendering.Command) bool { return c.Environment == e.Name })
+		if e.Render == "" || isTyped {
+			continue
+		}
+
+		c, err := rendering.ParseNamed(e.Name, e.Render)
+		if err != nil {
+			return nil, exit.Usagef("%s: %w", e.RenderWhere, err)
+		}
+		c.Dir = pathTo(settings.Dir)
+		if CoversProject(settings, paths) || overlap(paths, c.Paths()) {
+			commands = append(commands, c)
+			// The action compares this line between the base and the pull request. The digest covers what is redacted.
+			digest := sha256.Sum256([]byte(e.Render))
+			refused = append(refused, fmt.Errorf("%s: environment %q is rendered by the command %x, %q", e.RenderWhere, e.Name, digest[:16], e.Render))
+		}
+	}
+
+	if o.allowRender || len(refused) == 0 {
+		return commands, nil
+	}
+	last := &refused[len(refused)-1]
+	*last = hint.With(*last, "if you trust this checkout to run programs, add --allow-render; otherwise name only other paths")
+	return nil, exit.UsageError(errors.Join(refused...))
+}
+
+// pathTo returns the way from the working directory to the one with the settings, or "" if that is the same.
+func pathTo(dir string) string {
+	relative, err := filepath.Rel(workspace.AbsPath("."), workspace.AbsPath(dir))
+	if err != nil || relative == "." {
+		return ""
+	}
+	return relative
+}
+
+// CoversProject reports whether one of some paths is the directory of the settings, or one above it. settings may be nil.
+func CoversProject(settings *config.File, paths []string) bool {
+	var scope checkout.Scope
+	return settings != nil && slices.ContainsFunc(paths, func(name string) bool {
+		return checkout.Contains(scope.RealPath(name), scope.RealPath(filepath.FromSlash(settings.Dir)))
+	})
+}
+
+// overlap reports whether a path or glob among the arguments of edsctl has, or lies in, one of some others.
+func overlap(arguments, others []string) bool {
+	var scope checkout.Scope
+	for _, argument := range arguments {
+		selected := scope.RealPath(argument)
+		for _, other := range grouping.Map(others, scope.RealPath) {
+			matches, _ := doublestar.PathMatch(filepath.Join(selected, "**"), other) // a name need not be a valid glob
+			if matches || checkout.Contains(selected, other) || checkout.Contains(other, selected) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// RunRenderings runs some commands in a copy of the checkout.
+func (o *Files) RunRenderings(ctx context.Context, commands []rendering.Command) (rendering.Outputs, error) {
+	if len(commands) == 0 {
 		return nil, nil
 	}
-	commands := slices.Clone(o.Commands)
 	rendering.AssignNames(commands)
 
 	defer console.DelayExit(ctx)()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/load/istio"
@@ -29,6 +30,8 @@ type Request struct {
 	WantsState    bool   // a client without assignments is no error if it says why
 	HoldsServers  bool   // the command decides whether to read the control planes in HeldServers
 	NeedsSubsets  bool   // see workspace.Config
+	// OmitsEnvironments keeps the commands of the environments from running.
+	OmitsEnvironments bool
 
 	// A server's refusal of clusters needs no note if the command's report says the same.
 	ReportsNoCluster bool // it says that a named assignment has no cluster
@@ -94,9 +97,22 @@ func (o *Options) OpenFiles(cmd *cobra.Command, env *console.Process) *Set {
 	return o.Open(cmd, env, Request{FilesOnly: true})
 }
 
-// WithRenderings adds the outputs of --render. It is apart from Open so that a usage error can come before any program runs.
+// WithRenderings adds the outputs of --render, and of the environments that the paths select. It is apart from Open so that a usage
+// error can come before any program runs.
 func (set *Set) WithRenderings() (*Set, error) {
-	rendered, err := set.options.RunRenderings(set.cmd.Context())
+	settings, err := set.env.ProjectConfig()
+	if err != nil {
+		return nil, exit.UsageError(err)
+	}
+	if set.request.OmitsEnvironments {
+		settings = nil
+	}
+	commands, err := set.options.CommandsFor(settings, set.paths)
+	if err != nil {
+		return nil, err
+	}
+
+	rendered, err := set.options.RunRenderings(set.cmd.Context(), commands)
 	if err != nil {
 		return nil, err
 	}

@@ -124,6 +124,7 @@ func (set *Set) ProjectConfig() (workspace.Config, error) {
 
 	excludedByFlag := c.Input.Exclude
 	c.Settings, c.ExcludedByFlag = project, excludedByFlag
+	c.Assertions = workspace.NewAssertions(project)
 	c.Input.Exclude = func(name string) bool { return excludedByFlag(name) || project.Excluded(name) }
 	c.Profile = base.Resolve(getenv)
 	c.ProfileFor = func(name string) workspace.Profile {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 
@@ -12,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/load/revision"
 	"github.com/edsctl/edsctl/internal/read/config"
@@ -27,15 +27,27 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		return nil, err
 	}
 
+	selected := paths
+	if len(paths) == 0 {
+		selected = []string{base.Root()}
+	}
+	commands, err := o.CommandsFor(c.Settings, selected)
+	if err != nil {
+		return nil, err
+	}
+
 	sides, err := revision.Resolve(ctx, revision.Options{
 		Base: base, BaseName: o.base, Paths: paths, IsNarrowed: o.isNarrowed(), Known: o.known,
 		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
-		Commands: slices.Clone(o.Commands), DelayExit: console.DelayExit,
+		Commands: commands, DelayExit: console.DelayExit,
 	})
 	if errors.As(err, new(revision.NotFileError)) {
 		return nil, exit.UsageError(err)
 	}
 	if err != nil {
+		if _, mistake := revision.Project(ctx, c.Input.Tree, "the working tree", o.known); mistake != nil {
+			return nil, exit.UsageError(mistake)
+		}
 		return nil, err
 	}
 
@@ -46,6 +58,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 			{Side: sides.New, name: "working tree", whole: true},
 		},
 		revision:   base,
+		isWhole:    fileflags.CoversProject(c.Settings, selected),
 		submodules: sides.Submodules,
 		stalePaths: sides.StalePaths,
 		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), LentClusters: lentClusters(sides)},

@@ -109,9 +109,7 @@ to another cluster or subset needs review, unless --max-shift allows it.`,
 			return run.outcome.Exit(runDiff(cmd.Context(), env, run))
 		},
 	}
-	o.known = func() config.Known {
-		return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(cmd.Root()), PathFlags: fileflags.PathFlags()}
-	}
+	o.known = func() config.Known { return fileflags.ProjectSettings(cmd.Root()) }
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the git revision `REV` with the result of merging the working tree into it")
 	flagset.NoEnv(cmd.Flags(), "base")
 	flagset.EnumVar(cmd, &o.scope, "scope", scopeAll, []string{scopeAll, scopeAssignments}, "what to compare; assignments includes their clusters and the routes' choice of cluster")
@@ -150,6 +148,9 @@ type diffRun struct {
 }
 
 func (o *diffOptions) resolveRun(cmd *cobra.Command, env *console.Process, base *gittree.Tree, args []string) (*diffRun, error) {
+	if err := o.resolveLimits(cmd, env); err != nil {
+		return nil, err
+	}
 	accepted, err := o.resolveAcceptances(cmd, env)
 	if err != nil {
 		return nil, err
@@ -188,7 +189,7 @@ func (o *diffOptions) resolveSides(cmd *cobra.Command, env *console.Process, bas
 		return o.revisionSides(cmd.Context(), set, base, args)
 	}
 
-	set := o.Open(cmd, env, inputs.Request{Singles: args, Istio: mesh, ReportsNoCluster: true})
+	set := o.Open(cmd, env, inputs.Request{Singles: args, Istio: mesh, ReportsNoCluster: true, OmitsEnvironments: true})
 	return o.argumentSides(cmd.Context(), set, withoutQueries(args))
 }
 
@@ -235,6 +236,10 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		return err
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
+	r.noteNewCommands(ctx, env)
+	if err := r.applySettings(env, report, before, after); err != nil {
+		return err
+	}
 	policy, skipped := r.policy(report)
 	report.Notes = append(report.Notes, skipped...)
 

@@ -1,7 +1,6 @@
 package diff
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -22,18 +21,38 @@ type gateOptions struct {
 	maxShift flagset.PercentFlag
 	maxLoad  flagset.LoadFlag
 	accepted []gate.Acceptance
+
+	environments map[string]environmentLimits // by name; see resolveLimits
 }
 
 func (o *gateOptions) bind(cmd *cobra.Command) {
-	modes := []string{string(gate.Harm), string(gate.Strict)}
-	flagset.EnumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; strict, which a limit implies, exits 1 for FAIL and REVIEW, and harm only for FAIL")
+	flagset.EnumVar(cmd, &o.mode, "gate", "", gate.Modes(), "give a verdict; strict, which a limit implies, exits 1 for FAIL and REVIEW, and harm only for FAIL")
 	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves, even to new hosts")
 	cmd.Flags().Var(&o.maxLoad, "max-load", "give a verdict, which is FAIL if a host gets more than this many times its usual load")
 	flagset.ListVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", gate.ParseAcceptance)
 }
 
 // gated reports whether a verdict is asked for.
-func (o *gateOptions) gated() bool { return o.mode != "" || o.maxShift.IsSet || o.maxLoad.IsSet }
+func (o *gateOptions) gated() bool {
+	for _, e := range o.environments {
+		if e.declared != (gate.Limits{}) {
+			return true
+		}
+	}
+	return o.limits() != gate.Limits{}
+}
+
+// limits returns the values of the flags.
+func (o *gateOptions) limits() gate.Limits {
+	limits := gate.Limits{Mode: gate.Mode(o.mode)}
+	if o.maxLoad.IsSet {
+		limits.MaxLoad = &o.maxLoad.Factor
+	}
+	if o.maxShift.IsSet {
+		limits.MaxShift = &o.maxShift.Fraction
+	}
+	return limits
+}
 
 // acceptances are the approved reasons of a run.
 type acceptances struct {
@@ -68,14 +87,12 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Proces
 
 // policy returns what the flags ask of the gate, and the notes about the parts of a report that the gate does not cover.
 func (r *diffRun) policy(report *result.Report) (p gate.Policy, notes diag.Notes) {
-	p = gate.Policy{Mode: cmp.Or(gate.Mode(r.mode), gate.Strict), Accepted: r.acceptances.all, Incomplete: !r.outcome.IsComplete(), Unchecked: r.inputs.UnreadTypes()}
+	p = gate.Policy{Limits: r.limits(), Accepted: r.acceptances.all, Incomplete: !r.outcome.IsComplete(), Unchecked: r.inputs.UnreadTypes()}
+	p.Environments = map[string]gate.Limits{}
+	for name, e := range r.environments {
+		p.Environments[name] = e.applied
+	}
 	notes = report.LeftOutNotes()
-	if r.maxLoad.IsSet {
-		p.MaxLoad = &r.maxLoad.Factor
-	}
-	if r.maxShift.IsSet {
-		p.MaxShift = &r.maxShift.Fraction
-	}
 
 	siblings := r.inputs.UnreadSiblings(r.sides[1].name)
 	if r.gated() && len(siblings) > 0 && slices.ContainsFunc(report.Results, (*result.Result).MayAffectRequests) {

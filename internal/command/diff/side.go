@@ -42,6 +42,7 @@ type comparison struct {
 
 	// The rest is empty without --base.
 	revision   *gittree.Tree
+	isWhole    bool // the paths cover the project
 	submodules []string
 	checkout   *match.Checkout
 	stalePaths error
@@ -77,7 +78,11 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputs.Set, args [
 	if err := o.placeSides(ctx, &sides); err != nil {
 		return nil, err
 	}
-	if len(o.Commands) == 0 {
+	commands, err := o.commandsIn(c.Settings, sides)
+	if err != nil {
+		return nil, err
+	}
+	if len(commands) == 0 {
 		return &comparison{inputs: set, sides: sides}, nil
 	}
 	if !sides[0].whole || !sides[1].whole {
@@ -85,10 +90,27 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputs.Set, args [
 	}
 
 	sites := [2]rendering.Site{o.SiteIn(args[0]), o.SiteIn(args[1])}
-	if err := revision.Render(ctx, slices.Clone(o.Commands), sites, &sides[0].Side, &sides[1].Side); err != nil {
+	if err := revision.Render(ctx, commands, sites, &sides[0].Side, &sides[1].Side); err != nil {
 		return nil, err
 	}
 	return &comparison{inputs: set, sides: sides}, nil
+}
+
+// commandsIn returns the commands for two arguments. Those of the environments count if both are directories, and one is the
+// project's. Each then runs in both.
+func (o *diffOptions) commandsIn(settings *config.File, sides [2]diffSide) ([]rendering.Command, error) {
+	isProject := func(s diffSide) bool {
+		return settings != nil && workspace.AbsPath(s.name) == workspace.AbsPath(settings.Dir)
+	}
+	if !sides[0].whole || !sides[1].whole || !slices.ContainsFunc(sides[:], isProject) {
+		return slices.Clone(o.Commands), nil
+	}
+
+	commands, err := o.CommandsFor(settings, []string{settings.Dir})
+	for i := range commands {
+		commands[i].Dir = ""
+	}
+	return commands, err
 }
 
 // renderedSides returns the sides for fewer than two arguments. The outputs of the commands stand for the missing ones.

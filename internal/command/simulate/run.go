@@ -77,7 +77,7 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process
 		return nil, err
 	}
 
-	request := inputs.Request{Args: args, Singles: o.callerPaths(), Istio: mesh, ReportsNoCluster: true}
+	request := inputs.Request{Args: args, Singles: o.callerPaths(), Istio: mesh, ReportsNoCluster: true, OmitsEnvironments: len(o.edits) > 0}
 	if !o.UsesRoutes() {
 		request.ReportsUnread = o.ClusterFile == "" // the listeners do not matter then
 		request.Focus = o.name

@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/internal/engine/assertion"
 	"github.com/edsctl/edsctl/internal/engine/baseline"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/rendering"
@@ -165,6 +166,7 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 	hasBaseline := o.baseline.readFrom != "" || o.baseline.writeTo != ""
 	request := inputs.Request{Args: args, StdinName: o.stdinName, Istio: mesh, Focus: o.name, AllFindings: hasBaseline}
 	request.ReportsNoCluster, request.ReportsUnread = o.printsSummary(), o.printsSummary()
+	request.OmitsEnvironments = o.fix
 	if o.name != "" { // comments about the other resources would look unused
 		request.RulesOff = []string{"unused-ignore"}
 	}
@@ -180,7 +182,12 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 	if err != nil {
 		return nil, err
 	}
-	ws, err := set.OpenWorkspace()
+	c, err := set.WorkspaceConfig()
+	if err != nil {
+		return nil, err
+	}
+	c.AssertionScope = o.assertionScope(cmd, env, c.Settings, args)
+	ws, err := workspace.Open(cmd.Context(), c)
 	if err != nil {
 		return nil, err
 	}
@@ -209,6 +216,9 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		names = []string{r.name}
 	}
 	checked, inputErr := ws.Validate(ctx, paths, names...)
+	if errors.Is(inputErr, assertion.ErrTooCostly) {
+		return exit.UsageError(inputErr)
+	}
 	r.outcome.AddGaps(inputErr)
 	if !r.fix && len(r.inputs.Live) == 0 {
 		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(paths), rendering.IsName), checked.Findings)
@@ -249,6 +259,9 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		return err
 	}
 
+	for i, f := range result.Findings {
+		result.Findings[i] = workspace.NamingEnvironments(f)
+	}
 	r.outcome.Failure = output.ValidationFailure(result.WithoutRepeats(), r.failOn)
 	r.outcome.IsQuiet = r.quiet
 	if r.outcome.Failure != "" {

@@ -11,6 +11,7 @@ import (
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/ref"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/engine/expression"
@@ -104,9 +105,15 @@ func (a *Assertion) evaluate(functions selectorFunctions, answersTo expression.N
 			return Outcome{}, fmt.Errorf("%s is available only with --%s", name, name)
 		}
 	}
-	switch {
-	case err != nil && fields["outcome"] == nil && expression.Uses(a.text, "outcome"):
+	if err != nil && fields["outcome"] == nil && expression.Uses(a.text, "outcome") {
 		return Outcome{}, errors.New("outcome is available only with --unreachable or --max-failed")
+	}
+	return a.outcomeOf(value, details, err)
+}
+
+// outcomeOf interprets what a program has returned.
+func (a *Assertion) outcomeOf(value ref.Val, details *cel.EvalDetails, err error) (Outcome, error) {
+	switch {
 	case err != nil && strings.Contains(err.Error(), "no such overload"):
 		return Outcome{}, fmt.Errorf("%w (numbers in a result are doubles: write 2.0 instead of 2)", err)
 	case err != nil:
@@ -130,12 +137,17 @@ func (s *Scope) functions(a *Assertion, r *simulate.Result) selectorFunctions {
 		}
 
 		s.recordTerms(a, selection, r) // Add does not see a selector that the expression computes
-		all, healthy := count(r, selection)
-		if name == expression.HealthyFunction {
-			return float64(healthy), nil
-		}
-		return float64(all), nil
+		return countFor(name, r, selection), nil
 	}
+}
+
+// countFor computes count or healthy.
+func countFor(function string, r *simulate.Result, selection selector.Selector) float64 {
+	all, healthy := count(r, selection)
+	if function == expression.HealthyFunction {
+		return float64(healthy)
+	}
+	return float64(all)
 }
 
 func (s *Scope) share(r *simulate.Result, selection selector.Selector) (float64, error) {

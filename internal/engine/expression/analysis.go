@@ -50,8 +50,11 @@ func analyzeText(text string) *Analysis {
 }
 
 // Uses reports whether an expression refers to a variable.
-func Uses(text, variable string) bool {
-	return slices.ContainsFunc(analyzeText(text).parts, func(e ast.Expr) bool { return e.AsIdent() == variable })
+func Uses(text, variable string) bool { return analyzeText(text).Uses(variable) }
+
+// Uses reports whether the expression refers to a variable.
+func (a *Analysis) Uses(variable string) bool {
+	return slices.ContainsFunc(a.parts, func(e ast.Expr) bool { return e.AsIdent() == variable })
 }
 
 // UsesShares reports whether an expression reads a fraction of the requests.

@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
+	"github.com/edsctl/edsctl/internal/read/config"
 )
 
-// scheme starts the name under which the output of a command is an input.
-const scheme = "render://"
+const scheme = config.RenderingScheme
 
 // IsName reports whether the name of an input is that of a rendering.
 func IsName(name string) bool { return strings.HasPrefix(name, scheme) }
@@ -27,6 +27,8 @@ type Command struct {
 	Words []string
 	// Environment is the name that the user gave. Several commands may share it.
 	Environment string
+	// Dir leads from the directory of a Site to the one in which the command runs. It is "" for the same.
+	Dir string
 }
 
 var namePrefix = regexp.MustCompile(`^\s*(\w[\w.-]*)=`)
@@ -48,6 +50,18 @@ func Parse(text string) (Command, error) {
 	}
 	c.Words = words
 	return c, nil
+}
+
+// ParseNamed reads the command of an environment.
+func ParseNamed(name, command string) (Command, error) {
+	if strings.TrimSpace(command) == "" {
+		return Command{}, errors.New("must be a command")
+	}
+	c, err := Parse(name + "=" + command)
+	if err == nil && c.Name != name {
+		return c, fmt.Errorf("the name %q must consist of letters, digits, dots, hyphens and underscores, because it names a rendering", name)
+	}
+	return c, err
 }
 
 // AssignNames makes the names of the commands distinct. A command without a name gets that of its program, and a name that is
@@ -89,8 +103,9 @@ func (c Command) namespace() (namespace string) {
 	return namespace
 }
 
-// paths returns the words that may be paths, and their parts, as in --values=a.yaml,b.yaml and the script of sh -c.
-func (c Command) paths() []string {
+// Paths returns the words that may be paths, and their parts, as in --values=a.yaml,b.yaml and the script of sh -c. Relative ones
+// start at the directory of the Site.
+func (c Command) Paths() []string {
 	words := c.Words
 	if !strings.ContainsAny(words[0], `/\`) { // the program comes from PATH
 		words = words[1:]
@@ -99,5 +114,12 @@ func (c Command) paths() []string {
 	for _, word := range words {
 		paths = append(paths, strings.FieldsFunc(word, func(r rune) bool { return strings.ContainsRune(`=, "'<;|`, r) })...)
 	}
-	return slices.DeleteFunc(paths, func(path string) bool { return path == "" })
+	paths = slices.DeleteFunc(paths, func(path string) bool { return path == "" })
+
+	for i, path := range paths {
+		if c.Dir != "" && !filepath.IsAbs(path) {
+			paths[i] = filepath.Join(c.Dir, path)
+		}
+	}
+	return paths
 }

@@ -199,7 +199,7 @@ func (s Site) RelocateFiles(commands []Command) error {
 func (s Site) namesInCopy(commands []Command) []string {
 	var names []string
 	for _, c := range commands {
-		for _, path := range s.relocate(c.paths()) {
+		for _, path := range s.relocate(c.Paths()) {
 			if !filepath.IsAbs(path) {
 				path = filepath.Join(s.Dir, path)
 			}

@@ -34,7 +34,7 @@ func TestParse(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add(`prod=helm template "a b" --set 'x=$(y)'`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if c, err := Parse(text); err == nil && slices.Contains(c.paths(), "") {
+		if c, err := Parse(text); err == nil && slices.Contains(c.Paths(), "") {
 			t.Errorf("%q has an empty path", text)
 		}
 	})

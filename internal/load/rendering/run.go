@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -68,7 +69,7 @@ func RunBoth(ctx context.Context, commands []Command, sites [2]Site) (outputs [2
 		for side, site := range sites {
 			other := 1 - side
 			missing := func(dir string) bool { return site.Catalog.at(dir) == nil && sites[other].Catalog.at(dir) != nil }
-			if out := outputs[side][i]; out.err != nil && slices.ContainsFunc(c.paths(), missing) {
+			if out := outputs[side][i]; out.err != nil && slices.ContainsFunc(c.Paths(), missing) {
 				out.err = nil
 				out.Absent = true
 			}
@@ -97,7 +98,7 @@ func (s Site) run(parent context.Context, c Command, timeout time.Duration) ([]b
 
 	words := s.relocate(c.Words)
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
-	cmd.Dir = s.Dir
+	cmd.Dir = filepath.Join(s.Dir, c.Dir)
 	if s.Copy != "" {
 		cmd.Env = s.relocateEnvironment()
 		if program := s.relocatePath(cmd.Path); exists(program) { // a script on PATH may look for files beside itself

@@ -22,7 +22,7 @@ func (u *usage) has(name string) bool {
 func (c *Catalog) usedBy(command Command, charts []string) *usage {
 	u := &usage{catalog: c, files: map[string]bool{}}
 	var used []*bundle
-	for _, name := range command.paths() {
+	for _, name := range command.Paths() {
 		path := c.argument(name)
 		switch info, err := c.tree.Stat(path); {
 		case err != nil:
@@ -38,7 +38,7 @@ func (c *Catalog) usedBy(command Command, charts []string) *usage {
 	}
 
 	runsKustomize := slices.ContainsFunc(command.Words, func(word string) bool { return filepath.Base(word) == "kustomize" })
-	if here := c.at("."); len(used) == 0 && here != nil && runsKustomize {
+	if here := c.at(filepath.Clean(command.Dir)); len(used) == 0 && here != nil && runsKustomize {
 		used = append(used, here)
 	}
 	for _, name := range charts {

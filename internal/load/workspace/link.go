@@ -37,6 +37,7 @@ func (w *Workspace) link(inputs, neighbours []*File, s *search, earlier *plan.Re
 		settings.Inputs.Unselected = unselectedAmong(inputs, neighbours)
 	}
 
+	w.recordMembers(all, settings.Locate, settings.LocateAsEarlier)
 	planned := planFor(all, settings)
 	w.chooseClients(inputs, neighbours, planned.Circles)
 	applyLinks(all, planned)

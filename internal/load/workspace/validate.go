@@ -125,7 +125,10 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	}
 
 	parts[0].builds.judge(ctx, files, reports)
+	unmatched, err := w.addAssertionFindings(files, reports)
+	errs = append(errs, err)
 	out := w.merge(files, reports)
+	out.Findings = append(out.Findings, unmatched...)
 	if len(out.Clients) == 0 {
 		out.Clients = w.config.Profile.Validation.Clients
 	}
@@ -134,6 +137,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	out.Notes = append(out.Notes, slices.Concat(parts[0].leftOut.notes(parts[0].files, ""), w.unusedSettingsNotes(parts[0].files))...)
 	out.linked = parts[0].files
 	parts[0].builds.complete(out, files)
+	w.addEnvironments(out, files)
 	out.KnownNames = known
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)

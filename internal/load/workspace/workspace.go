@@ -47,6 +47,9 @@ type Config struct {
 	// Settings are those of the project, or nil. Input.Exclude includes theirs, and ExcludedByFlag does not.
 	Settings       *config.File
 	ExcludedByFlag func(name string) bool
+	// Assertions are those of the settings, or nil. Validate checks them only as far as AssertionScope says.
+	Assertions     *Assertions
+	AssertionScope AssertionScope
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
 	Root string
 	// Directory is set for a side of a diff that is a project of its own, and Place for one that is a file.
@@ -108,6 +111,7 @@ type Workspace struct {
 	clients       map[string]*File // linked versions of files, by absolute path; see WithClustersFor
 	misshapen     Misshapen
 	focus         *focus
+	members       *sync.Map // the names of the environments of each plan.Member that has been linked, with its absolute path
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
 	sampled       *sync.Map // a *Sampled for each template that has samples, by name
@@ -175,8 +179,8 @@ func newWorkspace(c Config) *Workspace {
 		projects: project.New(scope, project.Options{Input: c.Input, Settings: c.Settings, Directory: c.Directory}),
 		config:   c, scope: scope, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]launcher.Command{}, templates: map[string]map[string][]string{},
-		clientSigns: &sync.Map{},
-		unlinked:    &sync.Map{},
+		clientSigns: &sync.Map{}, members: &sync.Map{},
+		unlinked: &sync.Map{},
 	}
 }
 
@@ -185,7 +189,7 @@ func (w *Workspace) derive() *Workspace {
 	derived := newWorkspace(w.config)
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
 	derived.clientSigns, derived.keys = w.clientSigns, w.keys
-	derived.projects, derived.earlier = w.projects, w.earlier
+	derived.projects, derived.earlier, derived.members = w.projects, w.earlier, w.members
 	derived.sampled, derived.variables = w.sampled, w.variables
 	derived.unlinked, derived.ignoresKeys = w.unlinked, w.ignoresKeys
 	return derived

@@ -19,9 +19,9 @@ type member struct {
 	layer int
 }
 
-func (x *index) pairEnvironments() pairs {
+// members returns those of each environment.
+func (x *index) members() map[string][]member {
 	environments := map[string][]member{}
-	all := pairs{replaced: map[*item]bool{}}
 	for _, i := range x.items {
 		layers := map[string]int{}
 		for _, l := range slices.Concat(i.root.Listings, i.at.Listings) {
@@ -29,7 +29,17 @@ func (x *index) pairEnvironments() pairs {
 		}
 		for name, layer := range layers {
 			environments[name] = append(environments[name], member{i, layer})
-			all.replaced[i] = true
+		}
+	}
+	return environments
+}
+
+func (x *index) pairEnvironments() pairs {
+	environments := x.members()
+	all := pairs{replaced: map[*item]bool{}}
+	for _, members := range environments {
+		for _, m := range members {
+			all.replaced[m.item] = true
 		}
 	}
 

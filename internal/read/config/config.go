@@ -26,6 +26,7 @@ type File struct {
 	Exclude      []string // globs
 	Overrides    []Override
 	Environments []Environment
+	Assertions   []Assertion // of the project and of its environments
 	flags        map[string]Setting
 }
 
@@ -42,6 +43,9 @@ type Setting struct {
 	Where  string   // "file:line:column: name", for messages
 	Dir    string   // of the file as it was named, with slashes: what paths among the values are relative to
 }
+
+// Text returns the values as one text, with commas between them.
+func (s Setting) Text() string { return strings.Join(s.Values, ",") }
 
 // Flag returns the setting for a flag.
 func (f *File) Flag(name string) (Setting, bool) {
@@ -71,12 +75,12 @@ func (f *File) All() []Override {
 // Excluded tells whether the file excludes a path (relative to the working directory, or absolute).
 func (f *File) Excluded(name string) bool { return f != nil && f.match(f.Exclude, name) }
 
-// For returns the overrides that apply to a path, in the order of the file.
+// For returns the overrides that apply to a path: the client of its environments, and then the others in the order of the file.
 func (f *File) For(name string) []Override {
 	if f == nil {
 		return nil
 	}
-	var out []Override
+	out := f.clientOverride(name)
 	for _, o := range f.Overrides {
 		if f.match(o.Paths, name) {
 			out = append(out, o)
@@ -91,13 +95,7 @@ func (f *File) match(globs []string, name string) bool {
 	if len(globs) == 0 {
 		return false
 	}
-	rel := name
-	if abs, err := filepath.Abs(name); err == nil {
-		if r, err := filepath.Rel(filepath.FromSlash(f.Dir), abs); err == nil {
-			rel = filepath.ToSlash(r)
-		}
-	}
-	for sub := rel; sub != "." && sub != "/" && sub != ".."; sub = path.Dir(sub) {
+	for sub := f.relative(name); sub != "." && sub != "/" && sub != ".."; sub = path.Dir(sub) {
 		for _, glob := range globs {
 			subject := sub
 			if !strings.Contains(glob, "/") {
@@ -109,6 +107,16 @@ func (f *File) match(globs []string, name string) bool {
 		}
 	}
 	return false
+}
+
+// relative returns the path from the file's folder to another one, with slashes.
+func (f *File) relative(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		if rel, err := filepath.Rel(filepath.FromSlash(f.Dir), abs); err == nil {
+			return filepath.ToSlash(rel)
+		}
+	}
+	return name
 }
 
 // FindProject returns the path of the project's file for a folder, relative to it where possible; empty when there is none.

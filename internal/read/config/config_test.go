@@ -66,7 +66,7 @@ func TestParseEmpty(t *testing.T) {
 
 func TestParseErrors(t *testing.T) {
 	tests := []struct{ name, text, want string }{
-		{"unknown key", "ruls: {}", `c.yaml:1:1: unknown key "ruls": must be one of environments, exclude, flags, overrides, rules`},
+		{"unknown key", "ruls: {}", `c.yaml:1:1: unknown key "ruls": must be one of assert, environments, exclude, flags, overrides, rules`},
 		{"unknown rule", "rules:\n  port-zeor: off", `c.yaml:2:3: unknown rule "port-zeor": 'edsctl rules' lists them`},
 		{"unknown level", "rules:\n  port-zero: never", `c.yaml:2:14: unknown severity "never": must be one of off, info, warning, error`},
 		{"unknown flag", "flags: {colour: never}", `c.yaml:1:9: flag "colour" cannot be set here: must be one of client, output, fail-on`},
@@ -83,7 +83,7 @@ func TestParseErrors(t *testing.T) {
 		{"not a mapping at all", "- a", "c.yaml:1:1: must be a mapping"},
 		{"twice", "rules: {}\nrules: {}", `c.yaml:2:1: key "rules" occurs twice`},
 		{"a value missing", "flags: {client: }", "c.yaml:1:16: must be a string, a number or a boolean"},
-		{"two mistakes", "a: 1\nb: 2", "c.yaml:1:1: unknown key \"a\": must be one of environments, exclude, flags, overrides, rules\nc.yaml:2:1: unknown key \"b\": must be one of environments, exclude, flags, overrides, rules"},
+		{"two mistakes", "a: 1\nb: 2", "c.yaml:1:1: unknown key \"a\": must be one of assert, environments, exclude, flags, overrides, rules\nc.yaml:2:1: unknown key \"b\": must be one of assert, environments, exclude, flags, overrides, rules"},
 		{"two documents", "rules: {}\n---\nrules: {}", "c.yaml:2:1: a configuration file must contain only one document"},
 		{"tab", "# a\tb\nrules:\n\tport-zero: error", "c.yaml:3:1: a tab is not allowed here"},
 		{"no-break space in the indentation", "rules:\n\u00a0\u00a0port-zero: error", "c.yaml:2:1: a no-break space (U+00A0) is not allowed here"},

@@ -4,16 +4,21 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // Environment is a set of files that are deployed together.
 type Environment struct {
 	Name  string
 	Paths []Path // a later one replaces the resources of an earlier one
+	Flags map[string]Setting
+	// Render is the command that prints its configuration, or "". RenderWhere is "file:line:column", for messages.
+	Render, RenderWhere string
 }
 
 // Path is a file, a directory or a glob of an environment.
@@ -22,19 +27,49 @@ type Path struct {
 	Where   string // "file:line:column", for messages
 }
 
+// EnvironmentFlags are the flags that an environment may set.
+func EnvironmentFlags() []string { return []string{"client", "gate", "max-load", "max-shift"} }
+
 func (p *parser) environments(n document.Node) (out []Environment) {
 	p.pairs(n, func(key, value document.Node) {
 		e := Environment{Name: key.Text()}
 		known := len(p.errs)
 		p.fields(value, map[string]func(document.Node){
-			"paths": func(n document.Node) { e.Paths = p.paths(n) },
+			"paths":  func(n document.Node) { e.Paths = p.paths(n) },
+			"flags":  func(n document.Node) { e.Flags = p.environmentFlags(n) },
+			"assert": func(n document.Node) { p.assertions(n, e.Name) },
+			"render": func(n document.Node) { e.Render, e.RenderWhere = p.command(n, e.Name), p.where(n) },
 		})
-		if len(e.Paths) == 0 && len(p.errs) == known {
-			p.fail(key, "environment %q needs %q", e.Name, "paths")
+		if len(e.Paths) == 0 && e.Render == "" && len(p.errs) == known {
+			p.fail(key, "environment %q needs %q or %q", e.Name, "paths", "render")
 		}
 		out = append(out, e)
 	})
 	return out
+}
+
+func (p *parser) environmentFlags(n document.Node) map[string]Setting {
+	flags := p.flags(n, EnvironmentFlags(), "environment", "paths", "assert", "render")
+	for _, name := range EnvironmentFlags() {
+		setting, isSet := flags[name]
+		if !isSet || p.known.CheckFlag == nil {
+			continue
+		}
+		if err := p.known.CheckFlag(name, setting.Text()); err != nil {
+			p.errs = append(p.errs, fmt.Errorf("%s: invalid value %q: %w", setting.Where, setting.Text(), err))
+		}
+	}
+	return flags
+}
+
+func (p *parser) command(n document.Node, environment string) string {
+	command, isText := p.text(n)
+	if isText && p.known.CheckCommand != nil {
+		if err := p.known.CheckCommand(environment, command); err != nil {
+			p.fail(n, "%w", err)
+		}
+	}
+	return command
 }
 
 func (p *parser) paths(n document.Node) (out []Path) {
@@ -46,10 +81,78 @@ func (p *parser) paths(n document.Node) (out []Path) {
 		case pattern == "" || path.IsAbs(pattern):
 			p.fail(item, "%q must be a path relative to this file", pattern)
 		default:
-			out = append(out, Path{path.Clean(pattern), fmt.Sprintf("%s:%v", p.name, item.Span().Start)})
+			out = append(out, Path{path.Clean(pattern), p.where(item)})
 		}
 	}
 	return out
+}
+
+// includes reports whether the path is a file, or a directory above it. name is relative to File.Dir.
+func (p Path) includes(name string) bool {
+	for ; path.Base(name) != ".."; name = path.Dir(name) {
+		if name == "." || name == "/" {
+			return p.Pattern == name
+		}
+		if p.Pattern == name || doublestar.MatchUnvalidated(p.Pattern, name) {
+			return true
+		}
+	}
+	return false
+}
+
+// Declared returns the environments. f may be nil.
+func (f *File) Declared() []Environment {
+	if f == nil {
+		return nil
+	}
+	return f.Environments
+}
+
+// RenderingScheme starts the name under which the output of a command is an input.
+const RenderingScheme = "render://"
+
+// EnvironmentsOf returns those that list a file, or whose rendering it is. f may be nil.
+func (f *File) EnvironmentsOf(name string) []Environment {
+	if len(f.Declared()) == 0 {
+		return nil
+	}
+
+	rendered, isRendering := strings.CutPrefix(name, RenderingScheme)
+	relative := f.relative(name)
+	return slices.DeleteFunc(slices.Clone(f.Environments), func(e Environment) bool {
+		if isRendering {
+			return e.Name != rendered
+		}
+		return !slices.ContainsFunc(e.Paths, func(p Path) bool { return p.includes(relative) })
+	})
+}
+
+// clientOverride gives a file the clients of all its environments, if any of them chooses one.
+func (f *File) clientOverride(name string) []Override {
+	choosesClient := func(e Environment) bool { return len(e.Flags["client"].Values) > 0 }
+	if !slices.ContainsFunc(f.Environments, choosesClient) {
+		return nil
+	}
+
+	fallback := f.flags["client"].Values
+	if len(fallback) == 0 {
+		fallback = []string{diag.Envoy.String()}
+	}
+
+	var clients Setting
+	for _, e := range f.EnvironmentsOf(name) {
+		switch {
+		case choosesClient(e):
+			clients.Values, clients.Where = append(clients.Values, e.Flags["client"].Values...), e.Flags["client"].Where
+		default:
+			clients.Values = append(clients.Values, fallback...)
+		}
+	}
+	if clients.Where == "" {
+		return nil
+	}
+	clients.Values = slices.Compact(slices.Sorted(slices.Values(clients.Values)))
+	return []Override{{Flags: map[string]Setting{"client": clients}}}
 }
 
 // LinksLike reports whether two files, which may be nil, exclude the same paths and declare the same environments.

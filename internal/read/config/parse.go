@@ -14,12 +14,22 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
+// ConsentFlag lets the commands of the environments run. No file can set it.
+const ConsentFlag = "allow-render"
+
 // Known says which rules and flags there are.
 type Known struct {
 	Rules []string
 	Flags []string // that a configuration file may set
 	// PathFlags are those that an override may set for some paths.
 	PathFlags []string
+	// IsPersonal is set for the user's file, which belongs to no project.
+	IsPersonal bool
+
+	// These find the mistakes in the values of an environment. Each may be nil.
+	CheckFlag      func(name, value string) error
+	CheckCommand   func(environment, command string) error
+	CheckCondition func(condition string) error
 }
 
 // Parse reads the text of a configuration file; name stands in messages. The error joins everything that is wrong
@@ -43,11 +53,13 @@ func parse(name string, data []byte, known Known) (*File, error) {
 		p.fields(root, map[string]func(document.Node){
 			"rules":        func(n document.Node) { file.Rules = p.rules(n) },
 			"exclude":      func(n document.Node) { file.Exclude = p.globs(n) },
-			"flags":        func(n document.Node) { file.flags = p.flags(n, known.Flags, nil) },
-			"environments": func(n document.Node) { file.Environments = p.environments(n) },
+			"flags":        func(n document.Node) { file.flags = p.flags(n, known.Flags, "") },
+			"environments": p.inProject("environments", func(n document.Node) { file.Environments = p.environments(n) }),
+			"assert":       p.inProject("assert", func(n document.Node) { p.assertions(n, "") }),
 			"overrides":    func(n document.Node) { file.Overrides = p.overrides(n) },
 		})
 	}
+	file.Assertions = p.asserted
 	return file, errors.Join(p.errs...)
 }
 
@@ -55,7 +67,19 @@ type parser struct {
 	name  string
 	known Known
 	errs  []error
+
+	asserted []Assertion
 }
+
+// inProject refuses a key in the user's file, where it would have no effect.
+func (p *parser) inProject(key string, take func(document.Node)) func(document.Node) {
+	if !p.known.IsPersonal {
+		return take
+	}
+	return func(n document.Node) { p.fail(n, "%q can be set only in a project's %s", key, ProjectFile) }
+}
+
+func (p *parser) where(n document.Node) string { return fmt.Sprintf("%s:%v", p.name, n.Span().Start) }
 
 func (p *parser) fail(n document.Node, format string, args ...any) {
 	p.errs = append(p.errs, fmt.Errorf("%s:%v: %w", p.name, n.Span().Start, fmt.Errorf(format, args...)))
@@ -79,7 +103,7 @@ func (p *parser) fields(n document.Node, known map[string]func(document.Node)) {
 			take(value)
 			return
 		}
-		p.fail(key, "unknown key %q: must be one of %s", key.Text(), strings.Join(names, ", "))
+		p.fail(key, "unknown key %q: must be one of %s%s", key.Text(), strings.Join(names, ", "), nearestOf(key.Text(), names))
 	})
 }
 
@@ -162,10 +186,18 @@ func (p *parser) rules(n document.Node) map[string]diag.Severity {
 // maxListed is how many flags an error lists; among more a near one is named.
 const maxListed = 12
 
+// nearestOf continues a list of names with the one that was probably meant, if there is one.
+func nearestOf(name string, known []string) string {
+	if near, ok := diag.Nearest(name, known); ok {
+		return fmt.Sprintf("; did you mean %q?", near)
+	}
+	return ""
+}
+
 // flagAdvice says what a flag that is unknown could have been.
 func flagAdvice(name string, known []string) string {
 	if len(known) <= maxListed {
-		return "must be one of " + strings.Join(known, ", ")
+		return "must be one of " + strings.Join(known, ", ") + nearestOf(name, known)
 	}
 	if near, ok := diag.Nearest(name, known); ok {
 		return fmt.Sprintf("did you mean %q?", near)
@@ -174,11 +206,13 @@ func flagAdvice(name string, known []string) string {
 }
 
 // refuseFlag says where a key under "flags" belongs, or what it could have been.
-func (p *parser) refuseFlag(key document.Node, known, overrideKeys []string) {
+func (p *parser) refuseFlag(key document.Node, known []string, parent string, siblings []string) {
 	const misplaced = `%q does not belong under "flags": move it %s`
 	switch name := key.Text(); {
-	case slices.Contains(overrideKeys, name):
-		p.fail(key, misplaced, name, "up one level, into the override")
+	case slices.Contains(siblings, name):
+		p.fail(key, misplaced, name, "up one level, into the "+parent)
+	case name == ConsentFlag:
+		p.fail(key, "flag %q cannot be set in a file: use the command line or an environment variable", name)
 	case slices.Contains([]string{"rules", "exclude", "environments", "overrides"}, name):
 		p.fail(key, misplaced, name, "to the top level of the file")
 	default:
@@ -186,13 +220,13 @@ func (p *parser) refuseFlag(key document.Node, known, overrideKeys []string) {
 	}
 }
 
-// flags reads the value of "flags". overrideKeys are the keys beside it, if it is in an override.
-func (p *parser) flags(n document.Node, known, overrideKeys []string) map[string]Setting {
+// flags reads the value of "flags". Below the top level, parent says what has it, and siblings are the keys beside it.
+func (p *parser) flags(n document.Node, known []string, parent string, siblings ...string) map[string]Setting {
 	out := map[string]Setting{}
 	p.pairs(n, func(key, value document.Node) {
 		name := key.Text()
-		if !slices.Contains(known, name) {
-			p.refuseFlag(key, known, overrideKeys)
+		if !slices.Contains(known, name) || name == ConsentFlag {
+			p.refuseFlag(key, known, parent, siblings)
 			return
 		}
 		setting := Setting{Where: fmt.Sprintf("%s:%v: %s", p.name, value.Span().Start, name), Dir: filepath.ToSlash(filepath.Dir(p.name))}
@@ -218,7 +252,7 @@ func (p *parser) overrides(n document.Node) (out []Override) {
 		p.fields(item, map[string]func(document.Node){
 			"paths": func(n document.Node) { o.Paths = p.globs(n) },
 			"rules": func(n document.Node) { o.Rules = p.rules(n) },
-			"flags": func(n document.Node) { o.Flags = p.flags(n, p.known.PathFlags, []string{"paths", "rules"}) },
+			"flags": func(n document.Node) { o.Flags = p.flags(n, p.known.PathFlags, "override", "paths", "rules") },
 		})
 		if len(o.Paths) == 0 {
 			p.fail(item, "an override needs %q", "paths")

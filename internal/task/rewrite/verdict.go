@@ -50,6 +50,8 @@ const (
 	WrongShape
 	LosesName
 	Outage
+	BreaksAssertion
+	CostlyAssertions // the settings are at fault
 )
 
 // Refusal says why a version may not be written.
@@ -71,7 +73,8 @@ func (f *File) Judge(r *Report, p Proposal) Verdict {
 
 	// A file that Envoy does not load has errors too, which do not show the cause as well.
 	unloadable := cmp.Or(f.wrongShape(p.After), f.lostName(pairs, p.After))
-	verdict.Refusal = cmp.Or(unloadable, verdict.Refusal, outage)
+	breach := f.judgeAssertions(p.After, &verdict)
+	verdict.Refusal = cmp.Or(unloadable, verdict.Refusal, breach, outage)
 	if unloadable != nil {
 		verdict.Errors = nil
 	}

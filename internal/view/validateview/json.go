@@ -60,6 +60,7 @@ type jsonFinding struct {
 	EndColumn     int                          `json:"end_column,omitempty"`     // exclusive
 	ResourceIndex *int                         `json:"resource_index,omitempty"` // an index into resources
 	Resource      string                       `json:"resource,omitempty"`
+	Environments  []string                     `json:"environments,omitempty"` // those of the settings that it concerns
 	Path          string                       `json:"path,omitempty"`
 	Message       string                       `json:"message"`
 	Hint          string                       `json:"hint,omitempty"`
@@ -159,7 +160,7 @@ func findingJSON(f *diag.Finding) jsonFinding {
 		Line: f.Span.Start.Line, Column: f.Span.Start.Column, EndLine: f.Span.End.Line, EndColumn: f.Span.End.Column,
 		Resource: f.Resource, Path: f.Path.String(), Message: f.Message, Hint: f.Hint,
 		Clients:   report.ByClient[jsonOutcome]{Envoy: outcomeJSON(f.Clients[diag.Envoy]), GRPC: outcomeJSON(f.Clients[diag.GRPC])},
-		Libraries: libraryEffects(f), Fingerprint: f.Fingerprint,
+		Libraries: libraryEffects(f), Fingerprint: f.Fingerprint, Environments: f.Environments,
 	}
 	if f.ResourceIndex >= 0 {
 		out.ResourceIndex = &f.ResourceIndex

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 )
 
@@ -15,6 +16,9 @@ func withoutRepeats(reasons []result.Reason) (kept []result.Reason) {
 		key := [7]string{r.Accept, r.File}
 		if r.Kind == result.ReasonRejected { // each error is named
 			key[2] = strconv.Itoa(r.Line)
+		}
+		if r.Kind == workspace.RuleAssertion { // and so is each assertion
+			key[2] = r.Message
 		}
 		if c := r.Change; c != nil {
 			key = [7]string{r.Accept, r.File, c.Field, c.OldPath + " " + c.NewPath, c.Old, c.New, c.Text}

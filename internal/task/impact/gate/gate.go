@@ -7,13 +7,14 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 )
 
 // Judge decides whether a change may be merged.
 func Judge(report *result.Report, p Policy) *Verdict {
 	v := &Verdict{
-		Level: result.Pass, Mode: p.Mode, MaxShift: p.MaxShift, MaxLoad: p.MaxLoad,
+		Level: result.Pass, Mode: cmp.Or(p.Mode, Strict), MaxShift: p.MaxShift, MaxLoad: p.MaxLoad,
 		Unchecked: p.Unchecked, Reasons: []result.Reason{}, Accepted: []result.Reason{},
 	}
 	if report.ComparedNothing() {
@@ -22,14 +23,9 @@ func Judge(report *result.Report, p Policy) *Verdict {
 
 	judged := map[*result.Result][]result.Reason{}
 	for _, r := range report.Results {
-		moved, own := judgeResult(r, p)
-		v.LargestShift = max(v.LargestShift, moved)
-		load, own := judgeLoad(r, own, p)
-		joinWarnings(r, own)
-		if load != nil && (v.HighestLoad == nil || load.Factor > v.HighestLoad.Factor) {
-			v.HighestLoad = load
+		for _, in := range p.scopesOf(r) {
+			judged[r] = joinScopes(judged[r], v.judgeIn(in, r))
 		}
-		judged[r] = own
 	}
 
 	var reasons []result.Reason
@@ -40,14 +36,14 @@ func Judge(report *result.Report, p Policy) *Verdict {
 				reason = reason.InCluster(r.Cluster)
 			}
 			reason = reason.WithPlaceholderAlias(report.Restorer)
-			reason.Blocking = p.Mode.stopsFor(reason)
-			reasons = append(reasons, withDisplay(r, reason, i))
+			reason = withDisplay(r, p.withPlace(r, reason), i)
+			reasons = append(reasons, reason)
 		}
 	}
 
 	slices.SortStableFunc(reasons, bySeverity)
 	joinRejectedValues(report, reasons)
-	for _, group := range grouping.By(withoutRepeats(reasons), result.Reason.Group) {
+	for _, group := range grouping.By(withoutRepeats(reasons), entryOf) {
 		open, accepted := p.approve(group)
 		v.Reasons = appendFolded(v.Reasons, open)
 		v.Accepted = appendFolded(v.Accepted, accepted)
@@ -122,6 +118,11 @@ func withDisplay(r *result.Result, reason result.Reason, i int) result.Reason {
 	d.Subject = i
 	d.About = cmp.Or(d.About, displayName)
 	d.Template = cmp.Or(d.Text, reason.Message)
+	if strings.Contains(d.Template, result.TheSubject) || reason.Change != nil {
+		d.About += environmentLabel(reason.Environments)
+	} else {
+		d.Template += workspace.EnvironmentSuffix(reason.Environments)
+	}
 	reason.Message = strings.ReplaceAll(reason.Message, result.TheSubject, r.Name+r.ForDomain)
 	if reason.Change != nil {
 		d.Text = lostProtection(r, reason.Change)

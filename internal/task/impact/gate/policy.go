@@ -22,12 +22,22 @@ const (
 
 func (m Mode) stopsFor(r result.Reason) bool { return r.Level == result.Fail || m != Harm }
 
-// Policy is what a team asks of the gate.
-type Policy struct {
-	Mode     Mode
+// Modes returns their names.
+func Modes() []string { return []string{string(Harm), string(Strict)} }
+
+// Limits are the part of a Policy that an environment can choose.
+type Limits struct {
+	Mode     Mode     // "" means Strict
 	MaxShift *float64 // a fraction; if it is nil, some shifts need review
 	MaxLoad  *float64 // for the load factor of hosts
-	Accepted []Acceptance
+}
+
+// Policy is what a team asks of the gate.
+type Policy struct {
+	Limits
+	// Environments has the limits of each that the settings declare.
+	Environments map[string]Limits
+	Accepted     []Acceptance
 	// Incomplete is set if a part of either side is missing. The change then cannot pass, whatever is accepted.
 	Incomplete bool
 	// Unchecked names what a server did not supply, such as "clusters". It does not affect the verdict.
@@ -65,9 +75,22 @@ func (a Acceptance) Approves(r result.Reason) bool {
 		return false
 	}
 
-	matchesAlias := r.Alias != "" && a.subject.MatchString(r.Alias)
-	matchesAssignment := r.Assignment != "" && a.subject.MatchString(r.Assignment)
-	return a.subject.MatchString(r.Subject) || matchesAlias || matchesAssignment
+	matches := func(name string) bool {
+		inPlace := func(place string) bool { return strings.Contains(a.Text, "@") && a.subject.MatchString(name+"@"+place) }
+		return a.subject.MatchString(name) || slices.ContainsFunc(r.Places, inPlace)
+	}
+	return matches(r.Subject) || r.Alias != "" && matches(r.Alias) || r.Assignment != "" && matches(r.Assignment)
+}
+
+// isExactFor reports whether an acceptance is the approval of a reason, with any of its places or with none.
+func (a Acceptance) isExactFor(r result.Reason) bool {
+	for _, wide := range []string{cmp.Or(r.WideAccept, r.Accept), r.Kind + ":" + r.Assignment} {
+		place, isPlaced := strings.CutPrefix(a.Text, wide+"@")
+		if a.Text == wide || isPlaced && slices.Contains(r.Places, place) {
+			return true
+		}
+	}
+	return false
 }
 
 // approve divides the reasons of one edit. The exact approval that is printed for a reason covers those after it. A pattern
@@ -75,7 +98,7 @@ func (a Acceptance) Approves(r result.Reason) bool {
 func (p Policy) approve(group []result.Reason) (open, accepted []result.Reason) {
 	for i, r := range group {
 		switch {
-		case slices.ContainsFunc(p.Accepted, func(a Acceptance) bool { return a.Text == r.Accept || a.Text == r.Kind+":"+r.Assignment }):
+		case slices.ContainsFunc(p.Accepted, func(a Acceptance) bool { return a.isExactFor(r) }):
 			return open, append(accepted, group[i:]...)
 		case slices.ContainsFunc(p.Accepted, func(a Acceptance) bool { return a.Approves(r) }):
 			accepted = append(accepted, r)

@@ -77,7 +77,7 @@ func subjectsOf(report *result.Report, v *Verdict) []Subject {
 
 		changes := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return isDescribed(i, r, c) || !owners.Claim(r.Result, &c) })
 		subjects = append(subjects, Subject{
-			Label: cmp.Or(r.DisplayName, r.Name), Result: r.Result, Changes: joinDestinations(r, changes, reasons[i]),
+			Label: cmp.Or(r.DisplayName, r.Name) + environmentLabel(r.Environments), Result: r.Result, Changes: joinDestinations(r, changes, reasons[i]),
 			Cluster: r.Cluster, Edit: edits[key], Rerouted: r.Rerouted, HasReason: len(reasons[i]) > 0,
 			Untouched: r.Same() && r.OldFile == r.NewFile && !changed[r.NewFile], HasUnshownTraffic: len(r.Subsets) > 0 || r.Estimate != nil,
 		})

@@ -34,7 +34,7 @@ type Verdict struct {
 }
 
 // Approvals returns the arguments of --accept that approve some of the verdict's reasons and those folded under them. That
-// is just their kind, if it approves no others.
+// is just their kind, if it approves no others, and none has a place.
 func (v *Verdict) Approvals(reasons []result.Reason) (arguments []string) {
 	own := map[string]bool{}
 	for _, r := range reasons {
@@ -43,7 +43,7 @@ func (v *Verdict) Approvals(reasons []result.Reason) (arguments []string) {
 			arguments = append(arguments, r.Accept)
 		}
 	}
-	if len(arguments) < 2 {
+	if len(arguments) < 2 || slices.ContainsFunc(reasons, func(r result.Reason) bool { return r.WideAccept != "" }) {
 		return arguments
 	}
 	kind, _, _ := strings.Cut(arguments[0], ":")

@@ -30,6 +30,8 @@ type Reason struct {
 	File     string `json:"file,omitempty"`
 	Line     int    `json:"line,omitempty"`
 	InOld    bool   `json:"in_old,omitempty"`
+	// Environments are those of the settings in which it holds.
+	Environments []string `json:"environments,omitempty"`
 	// Change is set if the reason is that the effect of this change is not computed.
 	Change *diff.Change `json:"change,omitempty"`
 	// Load is set if the reason is, or includes, the load of a host.
@@ -45,6 +47,10 @@ type Reason struct {
 	// Assignment names the only edited assignment of a route that came with its folder. That name approves the reason too.
 	Assignment string `json:"-"`
 	FromRule   bool   `json:"-"` // it is a finding of validate
+	// Places can follow the subject of an approval: its only environment, and its file. Accept may end in one of them.
+	Places []string `json:"-"`
+	// WideAccept is Accept without its place, or "" if it has none.
+	WideAccept string `json:"-"`
 }
 
 // NewReason returns a reason to fail.

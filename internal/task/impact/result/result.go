@@ -24,6 +24,12 @@ type Result struct {
 	Subsets []SubsetTraffic     `json:"-"`
 	LeftOut []workspace.LeftOut // the proxies that may get the changed hosts, but were not checked
 
+	// Environments are those of the settings that the change touches, sorted. IsUnlisted is set if it also touches a file in none.
+	Environments []string
+	IsUnlisted   bool
+	// HasNamesakes is set if another file has a subject of the same name.
+	HasNamesakes bool
+
 	JudgedRoutes *JudgedRoutes `json:"-"` // of a changed assignment
 
 	// FailureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.

@@ -1,0 +1,2 @@
+assert:
+  web: 'healthy("all") > 1'

@@ -1,0 +1,2 @@
+environments:
+  prod: {flags: {gate: harm}}

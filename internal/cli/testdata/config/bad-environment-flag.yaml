@@ -1,0 +1,2 @@
+environments:
+  prod: {paths: [prod], flags: {fail-on: warning}}
