@@ -14,7 +14,7 @@ inputs:
     description: A FAIL and a REVIEW both fail the step. With harm, only a FAIL does, so set it once a person has reviewed the change.
     default: ""
   max-load:
-    description: The highest factor by which the load of a host may rise. The default is 2 unless max-shift is set, or the .edsctl.yaml of the base sets either limit.
+    description: The highest factor by which the load of a host may rise. It replaces the limits in .edsctl.yaml. The default is 2 wherever that file sets none, unless the input max-shift is set or the runner has user-level settings.
     default: ""
   max-shift:
     description: The largest share of a route's or cluster's traffic that may move, such as 10% for a canary step
@@ -22,6 +22,9 @@ inputs:
   render:
     description: Commands whose output is checked and compared, one [NAME=]COMMAND per line
     default: ""
+  allow-render:
+    description: If true, the render commands of the environments in .edsctl.yaml run. With base, only those that the base has too.
+    default: "false"
   diff-args:
     description: Further flags of edsctl diff, such as --accept, separated by white space. Quotes group words, and nothing is expanded.
     default: ""
@@ -95,6 +98,7 @@ runs:
         INPUT_GATE: ${{ inputs.gate }}
         INPUT_MAX_LOAD: ${{ inputs.max-load }}
         INPUT_MAX_SHIFT: ${{ inputs.max-shift }}
+        INPUT_ALLOW_RENDER: ${{ inputs.allow-render }}
         INPUT_RENDER: ${{ inputs.render }}
       run: |
         if [[ -z $INPUT_BASE ]]; then
@@ -116,11 +120,24 @@ runs:
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done
         gate=(${INPUT_GATE:+--gate "$INPUT_GATE"} ${INPUT_MAX_LOAD:+--max-load "$INPUT_MAX_LOAD"} ${INPUT_MAX_SHIFT:+--max-shift "$INPUT_MAX_SHIFT"})
-        # As in edsctl, the settings are those of the base, so that a pull request cannot choose its own gate.
-        in_base() { git show --end-of-options "$INPUT_BASE:$1" 2>/dev/null; }
-        settings=$(in_base .edsctl.yaml || in_base .edsctl.yml || true)
-        setting='^([^#]*[[:space:]{,"'\''])?(max-load|max-shift)["'\'' ]*:'
-        if [[ -z $INPUT_MAX_LOAD$INPUT_MAX_SHIFT ]] && ! grep -qE "$setting" <<< "$settings"; then gate+=(--max-load 2); fi
+        if [[ $INPUT_ALLOW_RENDER == true ]]; then args+=(--allow-render); fi
+        # The default is a setting of the user, so that the project and its environments can replace it.
+        case $OSTYPE in
+          darwin*) settings="$HOME/Library/Application Support" ;;
+          msys* | cygwin*) settings=$APPDATA ;;
+          *) settings=${XDG_CONFIG_HOME:-$HOME/.config} ;;
+        esac
+        if [[ -z $INPUT_MAX_LOAD$INPUT_MAX_SHIFT && ! -e $settings/edsctl/config.yaml ]]; then
+          if [[ $OSTYPE == linux* ]]; then # Jobs may share a home. git and helm keep their settings through the links.
+            own=$(mktemp -d)
+            for entry in "$settings"/*; do if [[ -e $entry && $entry != */edsctl ]]; then ln -s "$entry" "$own"; fi; done
+            export XDG_CONFIG_HOME=$own
+            settings=$own
+          fi
+          mkdir -p "$settings/edsctl"
+          trap 'rm -rf "${own:-$settings/edsctl/config.yaml}"' EXIT
+          echo 'flags: {max-load: 2}' > "$settings/edsctl/config.yaml"
+        fi
         summary="$RUNNER_TEMP/edsctl-diff.md"
         : > "$summary"
         status=0
@@ -135,7 +152,9 @@ runs:
       env:
         INPUT_PATHS: ${{ inputs.paths }}
         INPUT_ARGS: ${{ inputs.args }}
+        INPUT_BASE: ${{ inputs.base }}
         INPUT_RENDER: ${{ inputs.render }}
+        INPUT_ALLOW_RENDER: ${{ inputs.allow-render }}
       run: |
         # Quotes group words. eval would also expand them, and xargs would remove backslashes.
         piece=$'^[[:space:]]*("([^"]*)"|\'([^\']*)\'|([^"\'[:space:]]+))(.*)'
@@ -149,4 +168,23 @@ runs:
         IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done
+        # validate reads the settings of the pull request. Without --allow-render, edsctl lists their commands, and runs none.
+        renderers() {
+          EDSCTL_ALLOW_RENDER=false "$RUNNER_TEMP/edsctl/edsctl" "$@" -- "$(git rev-parse --show-toplevel)" 2>&1 > /dev/null |
+            LC_ALL=C sed -n '/ is rendered by /{s/^edsctl: [^ ]* //;p;}' || true
+        }
+        if [[ $INPUT_ALLOW_RENDER == true && -z $INPUT_BASE ]]; then
+          args+=(--allow-render)
+        elif [[ $INPUT_ALLOW_RENDER == true ]]; then
+          wanted=$(renderers validate)
+          if [[ -n $wanted ]]; then
+            trusted=$(renderers diff --base "$INPUT_BASE")
+            while IFS= read -r line; do
+              if [[ $'\n'$trusted$'\n' == *$'\n'"$line"$'\n'* ]]; then continue; fi
+              echo "::error::the base does not have this command, so it was not run: ${line//%/%25}"
+              exit 2
+            done <<< "$wanted"
+            args+=(--allow-render)
+          fi
+        fi
         "$RUNNER_TEMP/edsctl/edsctl" validate --output github "${args[@]}" -- "${paths[@]}"

@@ -60,6 +60,7 @@ func TestActionScripts(t *testing.T) {
 	}
 	testcache.DependOn(t, "../../.ci/action-build")
 	revisionStep, diffStep, gitLabStep := actionScript(t, "revision"), actionScript(t, "diff"), gitLabScript(t)
+	validateStep := actionScript(t, "validate")
 	testscript.Run(t, testscript.Params{
 		Dir: "../../testdata/action",
 		Setup: func(env *testscript.Env) error {
@@ -67,6 +68,7 @@ func TestActionScripts(t *testing.T) {
 			env.Setenv("CHECKOUT", checkout)
 			env.Setenv("REVISION_STEP", revisionStep)
 			env.Setenv("DIFF_STEP", diffStep)
+			env.Setenv("VALIDATE_STEP", validateStep)
 			env.Setenv("GITLAB_STEP", gitLabStep)
 			return err
 		},
@@ -127,33 +129,6 @@ func runDiffStep(t *testing.T, dir string, inputs ...string) string {
 	return string(out)
 }
 
-func TestActionKeepsTheGateOfTheBase(t *testing.T) {
-	t.Parallel()
-	const commitBoth = `commit() { printf '%s\n' "$2" >"$1" && git add . && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m a; }
-git init -q -b main && commit "$0" "$1" && git checkout -q -b change && commit "$0" "$2"`
-	for _, tt := range []struct {
-		file, base, change string
-		wantDefault        bool
-	}{
-		{".edsctl.yaml", "flags:\n  max-load: 3", "", false},
-		{".edsctl.yaml", "flags:\n  gate: harm", "", true},
-		{".edsctl.yml", "flags: {max-load: 2}", "", false},
-		{".edsctl.yaml", `{"flags":{"max-shift":"50%"}}`, "", false},
-		{".edsctl.yaml", "flags:\n  # max-load: 9\n  fail-on: warning", "flags: {max-load: 9}", true},
-		{".edsctl.yaml", "rules: {drop-overload-in-aggregate: 'off'}", "", true},
-	} {
-		cmd := exec.CommandContext(t.Context(), "bash", "-c", commitBoth, tt.file, tt.base, tt.change)
-		cmd.Dir = t.TempDir()
-		cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		if args := runDiffStep(t, cmd.Dir); strings.Contains(args, "--max-load 2") != tt.wantDefault {
-			t.Errorf("%q in the base and %q in the change: got %q", tt.base, tt.change, args)
-		}
-	}
-}
-
 func TestActionGroupsQuotedWords(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("a shell function stands in for edsctl")
@@ -179,13 +154,13 @@ func TestActionGroupsQuotedWords(t *testing.T) {
 func TestActionPassesTheLimits(t *testing.T) {
 	t.Parallel()
 	for inputs, want := range map[string]string{
-		"":                                    "--max-load 2",
-		"INPUT_GATE=harm":                     "--gate harm --max-load 2",
+		"":                                    "",
+		"INPUT_GATE=harm":                     "--gate harm",
 		"INPUT_MAX_SHIFT=10%":                 "--max-shift 10%",
 		"INPUT_GATE=harm INPUT_MAX_LOAD=1.5":  "--gate harm --max-load 1.5",
 		"INPUT_MAX_SHIFT=5% INPUT_MAX_LOAD=2": "--max-load 2 --max-shift 5%",
 	} {
-		if args := runDiffStep(t, t.TempDir(), strings.Fields(inputs)...); !strings.HasPrefix(args, "diff --base main "+want+" --output") {
+		if args := runDiffStep(t, t.TempDir(), strings.Fields(inputs)...); !strings.HasPrefix(args, strings.TrimSpace("diff --base main "+want)+" --output") {
 			t.Errorf("%q: got %q, want %q", inputs, args, want)
 		}
 	}
