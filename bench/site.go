@@ -55,7 +55,25 @@ func siteRows(ctx context.Context, o options, p programs) ([]row, error) {
 
 	subsets, err := subsetRow(ctx, o, p)
 	folder, folderErr := folderRow(ctx, o, p)
-	return append(rows, subsets, folder), errors.Join(err, folderErr)
+	assertions, assertionErr := assertionRow(ctx, o, p)
+	return append(rows, subsets, folder, assertions), errors.Join(err, folderErr, assertionErr)
+}
+
+// assertionRow writes the large site again, with three assertions for every cluster.
+func assertionRow(ctx context.Context, o options, p programs) (row, error) {
+	const settings = `assert: {"*": ['healthy("all") >= 1', 'count("0.0.0.0/0") == count("all")', 'share("all") > 0.5']}`
+	dir := filepath.Join(o.dir, "site-asserted")
+	err := commitSite(ctx, dir, testsite.Site{Clusters: siteClusters, Hosts: siteHosts})
+
+	validateIn := func(dir string) command {
+		return command{"sh", "-c", `edsctl=$(realpath "$0") && cd "$1" && exec "$edsctl" validate`, p.edsctl, dir}
+	}
+	return row{
+		name:     "site: validate with three assertions, against none",
+		edsctl:   validateIn(dir),
+		baseline: validateIn(filepath.Join(o.dir, "site")),
+		bar:      1.5,
+	}, errors.Join(err, os.WriteFile(filepath.Join(dir, ".edsctl.yaml"), []byte(settings), 0o600))
 }
 
 // subsetRow writes a site with and without subsets. Each cluster has a draining host, so validate simulates every subset.
