@@ -47,7 +47,7 @@ func (c *Comparer) keepsOtherHosts(removed *eds.Resource) bool {
 	}
 	return slices.ContainsFunc(c.Updates, func(u *match.Update) bool {
 		isOther := u.Old != nil && u.Old.File != removed.File && u.Old.Cluster != nil && u.Old.Cluster.Message == removed.Cluster.Message
-		return isOther && u.New != nil && u.New.Cluster != nil
+		return isOther && u.New != nil && u.New.Cluster != nil && !u.New.Cluster.FromFlag
 	})
 }
 
