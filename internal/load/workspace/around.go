@@ -3,6 +3,7 @@ package workspace
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/project"
@@ -40,6 +41,7 @@ func (w *Workspace) AroundAmong(ctx context.Context, names, args []string, input
 func (w *Workspace) aroundOutside(ctx context.Context, names []string, others []*input.File, b *builds) Neighbourhood {
 	arguments := grouping.Map(names, func(name string) project.Argument { return project.Argument{Name: name, IsNamed: true} })
 	s := w.newSearch(ctx, arguments, names, nil, b)
+	s.clientSigns = &sync.Map{} // the neighbours may show another client than the files did alone
 	s.addArguments(others)
 	s.seekLoaders(names...)
 	s.run(ctx)

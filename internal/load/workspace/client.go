@@ -5,7 +5,6 @@ import (
 	"context"
 	"path"
 	"slices"
-	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
@@ -41,9 +40,7 @@ func (w *Workspace) Unwritten(ctx context.Context, name string) *File {
 	f := &File{File: &eds.File{Name: name, Resources: []*eds.Resource{{File: name}}}, Profile: w.config.ProfileFor(name)}
 
 	beside := w.listDirectory(path.Dir(name))
-	others := w.derive()
-	others.clientSigns = &sync.Map{}
-	linked := others.Around(ctx, beside[:min(len(beside), maxExamples)]).Files
+	linked := w.Around(ctx, beside[:min(len(beside), maxExamples)]).Files
 	if i := slices.IndexFunc(linked, func(other *File) bool { return !other.isNeighbour && other.signs != nil }); i >= 0 {
 		w.clientSigns.LoadOrStore(w.scope.Abs(path.Dir(name)), linked[i].signs)
 	}

@@ -21,7 +21,7 @@ import (
 // checkNames gives a problem to each assignment whose name does not fit the linked files around it.
 func (w *Workspace) checkNames(files, neighbours []*File) {
 	written := map[string][]*eds.Resource{} // by directory, which need not be that of the input that references them
-	var all []*eds.Resource
+	var all, unasked []*eds.Resource        // the latter have no cluster, or only one that has hosts of its own
 	directories := w.directoriesOf(files)
 	for _, d := range directories {
 		for _, f := range d.files {
@@ -29,12 +29,18 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 				dir := filepath.Dir(r.File)
 				written[dir] = append(written[dir], r)
 				all = append(all, r)
+				if r.Name != "" && (lacksCluster(r) || f.Deployments.IsSpare(r)) {
+					unasked = append(unasked, r)
+				}
 			}
 		}
 	}
 
-	waiting := w.findWaiting(all, slices.Concat(files, neighbours))
-	meant := clustersByTitle(all, waiting)
+	var waiting waitingClusters
+	if len(unasked) > 0 {
+		waiting = w.findWaiting(all, slices.Concat(files, neighbours))
+	}
+	meant := clustersByTitle(unasked, waiting)
 	for _, d := range directories {
 		maps.Copy(meant, w.clustersByOwnName(d, written[d.path], waiting))
 		if a, cluster := d.findRename(written[d.path], w.config.Input.Tree); a != nil {
@@ -52,12 +58,8 @@ type waitingClusters struct {
 	byRequest, byOwnName map[string]*eds.Resource
 }
 
-// findWaiting finds none if every assignment of the inputs has its cluster.
 func (w *Workspace) findWaiting(inputs []*eds.Resource, linked []*File) waitingClusters {
 	waiting := waitingClusters{map[string]*eds.Resource{}, map[string]*eds.Resource{}}
-	if !slices.ContainsFunc(inputs, lacksCluster) {
-		return waiting
-	}
 	add := func(r *eds.Resource) {
 		if awaitsServer(r) {
 			waiting.byRequest[r.Name], waiting.byOwnName[r.ClusterName()] = r, r
@@ -90,7 +92,7 @@ func awaitsServer(r *eds.Resource) bool {
 // title "orders". They only inform hints.
 func titlesOf(file string) []string {
 	stem := stemOf(file)
-	titles := []string{filepath.Base(filepath.Dir(file))}
+	titles := []string{filepath.Base(filepath.Dir(AbsPath(file)))}
 	if first, last := strings.IndexAny(stem, ".-_"), strings.LastIndexAny(stem, ".-_"); first > 0 {
 		titles = append(titles, stem[first+1:], stem[:last])
 	}
@@ -99,9 +101,9 @@ func titlesOf(file string) []string {
 
 // clustersByTitle finds the assignments that no cluster asks for, and whose files are named after what a cluster asks for in vain.
 // It returns that cluster for each.
-func clustersByTitle(inputs []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
+func clustersByTitle(unasked []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
 	meant := map[*eds.Resource]*eds.Resource{}
-	for _, a := range unaskedAmong(inputs) {
+	for _, a := range unasked {
 		for _, title := range titlesOf(a.File) {
 			if cluster := waiting.byRequest[title]; cluster != nil && title != a.Name {
 				meant[a] = cluster
