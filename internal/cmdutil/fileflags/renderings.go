@@ -31,11 +31,11 @@ type renderingOptions struct {
 }
 
 func (o *renderingOptions) BindRender(cmd *cobra.Command) {
-	const help = "run a program such as helm or kustomize, and read its output instead of the files that it uses (repeatable)"
+	const help = "read the output of a program such as helm, instead of the files that it uses (repeatable)"
 	flagset.ListVar(cmd.Flags(), &o.Commands, "render", "[NAME=]COMMAND", help, rendering.Parse)
 	flagset.NoEnv(cmd.Flags(), "render") // a repository must not choose a program to run
 
-	cmd.Flags().BoolVar(&o.allowRender, config.ConsentFlag, false, "run the render commands of the environments in .edsctl.yaml, which trusts the checkout")
+	cmd.Flags().BoolVar(&o.allowRender, config.ConsentFlag, false, "trust the checkout, and run its render commands")
 	flagset.NoProject(cmd.Flags(), config.ConsentFlag)
 }
 
