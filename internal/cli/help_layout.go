@@ -3,12 +3,12 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/textwrap"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
@@ -48,14 +48,14 @@ func wrapAt(s string, column int) string {
 }
 
 // shellWord matches a word of a command line, including its quoted parts. A long flag stays with the word after it.
-var shellWord = regexp.MustCompile(`(--\S+ \b|--\S+ '[^']*')?('[^']*'|"[^"]*"|\S)*`)
+var shellWord = lazy.Regexp(`(--\S+ \b|--\S+ '[^']*')?('[^']*'|"[^"]*"|\S)*`)
 
 // wrapExamples breaks long command lines with backslashes, so that they can still be pasted into a shell.
 func wrapExamples(examples string) string {
 	var lines []string
 	for line := range strings.SplitSeq(examples, "\n") {
 		if len(line) > helpWidth {
-			words := slices.DeleteFunc(shellWord.FindAllString(line, -1), func(w string) bool { return w == "" })
+			words := slices.DeleteFunc(shellWord().FindAllString(line, -1), func(w string) bool { return w == "" })
 			line = " "
 			for _, word := range words {
 				if len(line+" "+word+` \`) > helpWidth {

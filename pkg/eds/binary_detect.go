@@ -1,7 +1,6 @@
 package eds
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 
@@ -11,11 +10,12 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/decode"
 )
 
 // plausibleURL is a type URL: an Any must have one for bytes to be taken for a response.
-var plausibleURL = regexp.MustCompile(`^[\x21-\x7e]*/[A-Za-z_][\w.]*$`)
+var plausibleURL = lazy.Regexp(`^[\x21-\x7e]*/[A-Za-z_][\w.]*$`)
 
 // recogniseBinary guesses what bytes are.
 func (r *reader) recogniseBinary() Shape {
@@ -39,7 +39,7 @@ func (r *reader) recogniseBinary() Shape {
 		return ShapeDeltaResponse
 	}
 	var a anypb.Any
-	if proto.Unmarshal(r.src, &a) == nil && len(a.ProtoReflect().GetUnknown()) == 0 && plausibleURL.MatchString(a.GetTypeUrl()) {
+	if proto.Unmarshal(r.src, &a) == nil && len(a.ProtoReflect().GetUnknown()) == 0 && plausibleURL().MatchString(a.GetTypeUrl()) {
 		return ShapeAny
 	}
 	return ShapeAssignment
@@ -85,7 +85,7 @@ func looksLikeResponse(src []byte) bool {
 			if m < 0 {
 				body = cut(rest[n:])
 			}
-			return plausibleURL.MatchString(anyURL(body))
+			return plausibleURL().MatchString(anyURL(body))
 		}
 		if m < 0 {
 			return false
@@ -125,11 +125,11 @@ func looksLikeDelta(src []byte) bool {
 		return false
 	}
 	for _, res := range m.GetResources() {
-		if plausibleURL.MatchString(res.GetResource().GetTypeUrl()) {
+		if plausibleURL().MatchString(res.GetResource().GetTypeUrl()) {
 			return true
 		}
 	}
-	return len(m.GetRemovedResources()) > 0 && plausibleURL.MatchString(m.GetTypeUrl())
+	return len(m.GetRemovedResources()) > 0 && plausibleURL().MatchString(m.GetTypeUrl())
 }
 
 // looksLikeAssignment tells whether bytes are an assignment with a name.

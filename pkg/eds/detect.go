@@ -2,10 +2,10 @@ package eds
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -16,13 +16,13 @@ const sniffLen = 4096
 
 var (
 	// textProtoLine is a line that occurs in text proto only: a field name before a brace, or an expanded Any.
-	textProtoLine = regexp.MustCompile(`(?m)^\s*(\w+\s*[{<]\s*$|\w+\s*:?\s*[{<].*[}>]\s*$|\[[\w./]+/[\w.]+\]\s*[{<])`)
+	textProtoLine = lazy.Regexp(`(?m)^\s*(\w+\s*[{<]\s*$|\w+\s*:?\s*[{<].*[}>]\s*$|\[[\w./]+/[\w.]+\]\s*[{<])`)
 	// textProtoField begins a message at the left margin, where a mapping of YAML has nothing but keys, or is a field
 	// behind a string in the same line.
-	textProtoField = regexp.MustCompile(`(?m)^(\w+[ \t]*[{<]([^{]|$)|\w+:[ \t]*("[^"\n]*"|'[^'\n]*')[ \t]+\w+[ \t]*[:{<])`)
+	textProtoField = lazy.Regexp(`(?m)^(\w+[ \t]*[{<]([^{]|$)|\w+:[ \t]*("[^"\n]*"|'[^'\n]*')[ \t]+\w+[ \t]*[:{<])`)
 	// textProtoColon is what begins a message or a flow mapping.
-	textProtoColon = regexp.MustCompile(`(?m)^\w+:[ \t]*[{<][ \t]*$`)
-	yamlFlowLine   = regexp.MustCompile(`(?m)^\s*[\w@"']+\s*:\s`)
+	textProtoColon = lazy.Regexp(`(?m)^\w+:[ \t]*[{<][ \t]*$`)
+	yamlFlowLine   = lazy.Regexp(`(?m)^\s*[\w@"']+\s*:\s`)
 )
 
 // detectFormat finds the format of a file from its content; the extension decides only between readings that are both
@@ -54,7 +54,7 @@ func detectFormat(src []byte, suffix string) Format {
 			return Binary
 		}
 	case ".pb_text", ".textproto", ".txtpb", ".textpb", ".prototxt", ".pbtxt":
-		if len(trimmed) == 0 || !bytes.HasPrefix(trimmed, []byte("{")) && textProtoLine.Match(head) || textProtoColon.Match(head) || isTextProto(src) {
+		if len(trimmed) == 0 || !bytes.HasPrefix(trimmed, []byte("{")) && textProtoLine().Match(head) || textProtoColon().Match(head) || isTextProto(src) {
 			return TextProto
 		}
 	}
@@ -67,11 +67,11 @@ func detectFormat(src []byte, suffix string) Format {
 	if ext == ".json" && (len(trimmed) == 0 || trimmed[0] == '/') {
 		return JSON
 	}
-	if textProtoField.Match(head) || textProtoColon.Match(head) && noFlow(src) {
+	if textProtoField().Match(head) || textProtoColon().Match(head) && noFlow(src) {
 		return TextProto
 	}
-	if m := textProtoLine.FindIndex(head); m != nil && !strings.Contains(string(head[m[0]:m[1]]), ": ") {
-		if y := yamlFlowLine.FindIndex(head); y == nil || y[0] > m[0] {
+	if m := textProtoLine().FindIndex(head); m != nil && !strings.Contains(string(head[m[0]:m[1]]), ": ") {
+		if y := yamlFlowLine().FindIndex(head); y == nil || y[0] > m[0] {
 			return TextProto
 		}
 	}

@@ -2,10 +2,10 @@ package eds
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 )
 
@@ -76,14 +76,14 @@ func (r *reader) readEmbedded() {
 }
 
 var (
-	configLine = regexp.MustCompile(`^\s*(\{|\[\s*\{|["']?(static_resources|staticResources|resources|load_assignment|loadAssignment)["']?\s*:\s*[{[])`)
+	configLine = lazy.Regexp(`^\s*(\{|\[\s*\{|["']?(static_resources|staticResources|resources|load_assignment|loadAssignment)["']?\s*:\s*[{[])`)
 	// configStart is how a file of Envoy begins: with a key, a list of mappings or JSON, maybe after comments. Scripts
 	// and prose begin otherwise.
-	configStart = regexp.MustCompile(`^(\s*(#.*|---.*|%.*)?\n)*\s*(- +)?(["']?@?\w+["']?\s*:(\s|$)|[{\[])`)
+	configStart = lazy.Regexp(`^(\s*(#.*|---.*|%.*)?\n)*\s*(- +)?(["']?@?\w+["']?\s*:(\s|$)|[{\[])`)
 )
 
 // isConfigLine tells whether a text of one line is meant as a document: prose may have a mark of Envoy, too.
-func isConfigLine(text string) bool { return configLine.MatchString(text) }
+func isConfigLine(text string) bool { return configLine().MatchString(text) }
 
 // meantAsConfig tells whether a text that cannot be parsed is meant as a file of Envoy, and is no script, document or
 // source that only speaks of one.
@@ -94,5 +94,5 @@ func (r *reader) meantAsConfig() bool {
 	if slices.Contains([]string{".yaml", ".yml", ".json", ".pb_text"}, strings.ToLower(r.suffix)) {
 		return true
 	}
-	return configStart.Match(r.src)
+	return configStart().Match(r.src)
 }

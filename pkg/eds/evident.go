@@ -2,12 +2,12 @@ package eds
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -75,11 +75,11 @@ func isChartValues(n document.Node) bool {
 	return envoyjson.Has(n, "resources") && !envoyjson.IsSequence(resources) && !onlyKeys(n, responseKeys...) || containsBootstrap(n, 0)
 }
 
-var bootstrapKey = regexp.MustCompile(`(static|dynamic)(_r|R)esources`)
+var bootstrapKey = lazy.Regexp(`(static|dynamic)(_r|R)esources`)
 
 func containsBootstrap(n document.Node, depth int) bool {
 	if n.Kind() == document.Scalar {
-		return bootstrapKey.MatchString(n.Text())
+		return bootstrapKey().MatchString(n.Text())
 	}
 	if n.Kind() != document.Mapping && n.Kind() != document.Sequence || depth > 16 {
 		return false

@@ -3,9 +3,9 @@ package eds
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/stage"
 	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/internal/read/document"
@@ -51,9 +51,9 @@ func (r *reader) brokenByTemplate(errorLine int) bool {
 	number := r.spanOf(0, 0).Start.Line
 	for line := range bytes.Lines(r.src) {
 		if number != errorLine {
-			line = quotedText.ReplaceAll(line, nil)
+			line = quotedText().ReplaceAll(line, nil)
 		}
-		if lineDirective.Match(line) || HasPlaceholder(string(line)) {
+		if lineDirective().Match(line) || HasPlaceholder(string(line)) {
 			return true
 		}
 		number++
@@ -62,9 +62,9 @@ func (r *reader) brokenByTemplate(errorLine int) bool {
 }
 
 var (
-	quotedText = regexp.MustCompile(`"([^"\\]|\\.)*"|'[^']*'`)
+	quotedText = lazy.Regexp(`"([^"\\]|\\.)*"|'[^']*'`)
 	// lineDirective begins a loop or a comment of a template, which may go on over several lines.
-	lineDirective = regexp.MustCompile(`^\s*(\{[{%#]|%\{|<%)`)
+	lineDirective = lazy.Regexp(`^\s*(\{[{%#]|%\{|<%)`)
 )
 
 // markTemplate reports the placeholders in the resources that were read from the text itself.

@@ -3,7 +3,6 @@ package eds
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
@@ -13,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/stage"
 	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/internal/read/textpb"
@@ -21,7 +21,7 @@ import (
 
 func newCluster() *clusterv3.Cluster { return &clusterv3.Cluster{} }
 
-var removedName = regexp.MustCompile(`(?m)^[^#"]*\b(disable_overprovisioning)\b\s*:\s*true`)
+var removedName = lazy.Regexp(`(?m)^[^#"]*\b(disable_overprovisioning)\b\s*:\s*true`)
 
 // readText reads text proto: a DiscoveryResponse or a bootstrap, as in Envoy's .pb_text files, an assignment, a Cluster, an
 // Any or a Resource.
@@ -169,7 +169,7 @@ func (r *reader) removedInText() {
 	if r.opts.APIVersion != envoyapi.V3 || len(r.file.Resources) == 0 {
 		return
 	}
-	for _, m := range removedName.FindAllSubmatchIndex(r.src, -1) {
+	for _, m := range removedName().FindAllSubmatchIndex(r.src, -1) {
 		res := r.file.Resources[0]
 		for _, other := range r.file.Resources {
 			if other.text != nil && other.text.Start <= m[2] && m[2] < other.text.End {

@@ -3,13 +3,14 @@ package atomicfile
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // pendingNumber matches the random 63-bit number that ends the name of a pending file. Shorter numbers, such as a date,
 // are more likely to be the user's.
-var pendingNumber = regexp.MustCompile(`^[0-9]{15,19}$`)
+var pendingNumber = lazy.Regexp(`^[0-9]{15,19}$`)
 
 // Sweeper removes the pending files that killed processes left behind. It lists each directory once. The zero value is
 // ready to use.
@@ -37,7 +38,7 @@ func (s *Sweeper) Sweep(path string) {
 		s.hidden[dir] = names
 	}
 	for _, name := range names {
-		if number, ok := strings.CutPrefix(name, "."+base); ok && pendingNumber.MatchString(number) {
+		if number, ok := strings.CutPrefix(name, "."+base); ok && pendingNumber().MatchString(number) {
 			_ = os.Remove(dir + name)
 		}
 	}

@@ -4,13 +4,14 @@ package canonical
 import (
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Address returns the text by which Envoy knows an address, which is also what hash policies hash
@@ -71,10 +72,10 @@ func ip6Text(ip netip.Addr) string {
 }
 
 // hostName requires a letter, and after a dot a last label that begins with one, so that a mistyped IP address is not a name.
-var hostName = regexp.MustCompile(`^([\w.-]+\.|[\w-]*)[A-Za-z][\w-]*\.?$`)
+var hostName = lazy.Regexp(`^([\w.-]+\.|[\w-]*)[A-Za-z][\w-]*\.?$`)
 
 // IsHostName reports whether an address without its port looks like a host name.
-func IsHostName(text string) bool { return hostName.MatchString(text) }
+func IsHostName(text string) bool { return hostName().MatchString(text) }
 
 // IsHost reports whether an address without its port is an IP address or looks like a host name.
 func IsHost(text string) bool {

@@ -2,12 +2,12 @@ package canonical
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
@@ -57,14 +57,14 @@ func ReadableLocality(value string) string {
 }
 
 // placeTerms matches the selector that a Place prints.
-var placeTerms = regexp.MustCompile(`^(?:region=([^,=/]*),?)?(?:zone=([^,=/]*),?)?(?:sub_zone=(.*))?$`)
+var placeTerms = lazy.Regexp(`^(?:region=([^,=/]*),?)?(?:zone=([^,=/]*),?)?(?:sub_zone=(.*))?$`)
 
 // ParseLocality reads what Locality or a Place prints. Parts that are left off are empty, and further slashes belong to the sub-zone.
 func ParseLocality(text string) *corev3.Locality {
 	if text == phrase.NoLocality {
 		return &corev3.Locality{}
 	}
-	if terms := placeTerms.FindStringSubmatch(strings.TrimRight(text, "/")); terms != nil {
+	if terms := placeTerms().FindStringSubmatch(strings.TrimRight(text, "/")); terms != nil {
 		return &corev3.Locality{Region: terms[1], Zone: terms[2], SubZone: terms[3]}
 	}
 	region, rest, _ := strings.Cut(text, "/")

@@ -1,11 +1,11 @@
 package canonical
 
 import (
-	"regexp"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
@@ -36,15 +36,15 @@ func OpenZone(argument phrase.Place) (zone string, literal phrase.Place) {
 }
 
 // localityPair matches LOCALITY=VALUE. Both sides can contain "=".
-var localityPair = regexp.MustCompile(`^((?:(?:region|zone)=[^,=/]+,)*(?:region|zone|sub_zone)=[^,=/]+|[^=]+)=(.+)$`)
+var localityPair = lazy.Regexp(`^((?:(?:region|zone)=[^,=/]+,)*(?:region|zone|sub_zone)=[^,=/]+|[^=]+)=(.+)$`)
 
 // CutLocality splits LOCALITY=VALUE, such as eu/a=3 or zone=a=3.
 func CutLocality(text string) (locality, value string, ok bool) {
-	parts := localityPair.FindStringSubmatch(text)
+	parts := localityPair().FindStringSubmatch(text)
 	if parts == nil {
 		return "", "", false
 	}
 
 	locality, value = parts[1], parts[2]
-	return locality, value, !strings.Contains(locality, "=") || placeTerms.MatchString(locality)
+	return locality, value, !strings.Contains(locality, "=") || placeTerms().MatchString(locality)
 }

@@ -3,13 +3,13 @@ package controlplane
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
@@ -23,11 +23,11 @@ func (o Object) Describe() string {
 	return fmt.Sprintf("kubectl -n %s describe %s %s", o.Namespace, strings.ToLower(o.Kind), o.Name)
 }
 
-var objectName = regexp.MustCompile(`^[a-zA-Z0-9][-.a-zA-Z0-9]*$`)
+var objectName = lazy.Regexp(`^[a-zA-Z0-9][-.a-zA-Z0-9]*$`)
 
 // isValid keeps arbitrary text out of commands that users paste into a shell.
 func (o Object) isValid() bool {
-	return objectName.MatchString(o.Kind) && objectName.MatchString(o.Namespace) && objectName.MatchString(o.Name)
+	return objectName().MatchString(o.Kind) && objectName().MatchString(o.Namespace) && objectName().MatchString(o.Name)
 }
 
 func objectIn(metadata *structpb.Struct, prefix string) Object {
@@ -135,12 +135,12 @@ type RuleRef struct {
 	Rule, Backend int
 }
 
-var ruleSuffix = regexp.MustCompile(`^rule/(-1|\d{1,4})(?:/backend/(\d{1,4}))?$`)
+var ruleSuffix = lazy.Regexp(`^rule/(-1|\d{1,4})(?:/backend/(\d{1,4}))?$`)
 
 // ParseRuleCluster parses the name that Envoy Gateway gives the cluster of a rule: KIND/NAMESPACE/NAME/rule/N[/backend/N].
 func ParseRuleCluster(name string) (RuleRef, bool) {
 	route, rest := cutRoute(name)
-	m := ruleSuffix.FindStringSubmatch(rest)
+	m := ruleSuffix().FindStringSubmatch(rest)
 	if m == nil || !route.isValid() {
 		return RuleRef{}, false
 	}

@@ -38,7 +38,7 @@ func IsThirdParty(name string, version int) bool {
 	}
 
 	pkg := packageOf(name)
-	isOldAPI := IsOldAssignment(name) || v2Package.MatchString(pkg)
+	isOldAPI := IsOldAssignment(name) || v2Package().MatchString(pkg)
 	isCurrentAPI := strings.HasPrefix(name, PolicyPackage) || strings.Contains(envoyTypes, "\n"+pkg+".")
 	return !isOldAPI && !isCurrentAPI && NearestType(name) == ""
 }

@@ -3,13 +3,13 @@ package envoyapi
 import (
 	_ "embed" // envoy_types.txt
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -43,7 +43,7 @@ var packageSince = map[string]int{
 	"envoy.extensions.matching.input_matchers.uri_template.v3":          41,
 }
 
-var v2Package = regexp.MustCompile(`^envoy\..*\.?v2(alpha\d*)?(\.|$)`)
+var v2Package = lazy.Regexp(`^envoy\..*\.?v2(alpha\d*)?(\.|$)`)
 
 // UnknownTypeReason says why Envoy certainly has no message of this name; it is empty when that is not certain.
 func UnknownTypeReason(name string, version int) string {
@@ -52,7 +52,7 @@ func UnknownTypeReason(name string, version int) string {
 	switch {
 	case IsOldAssignment(name):
 		return fmt.Sprintf("type %q was removed with the v2 and v3alpha APIs in Envoy 1.18", name)
-	case strings.Contains(pkg, "v2") && v2Package.MatchString(pkg):
+	case strings.Contains(pkg, "v2") && v2Package().MatchString(pkg):
 		return fmt.Sprintf("type %q belongs to the v2 API, which was removed in Envoy 1.18", name)
 	case !slices.Contains(officialPackages, first) && !strings.HasPrefix(name, "io.prometheus."):
 		return fmt.Sprintf("type %q is unknown to Envoy", name)
@@ -73,7 +73,7 @@ func UnknownTypeReason(name string, version int) string {
 
 // IsRemovedType reports whether a message belongs to an API version that Envoy no longer has.
 func IsRemovedType(name string) bool {
-	return IsOldAssignment(name) || v2Package.MatchString(packageOf(name))
+	return IsOldAssignment(name) || v2Package().MatchString(packageOf(name))
 }
 
 // IsContrib reports whether a message is that of an extension which Envoy has, but not in its standard build.

@@ -34,7 +34,7 @@ func TestEnvoyTypes(t *testing.T) {
 		src, err := os.ReadFile(path)
 		for _, m := range messageComment.FindAllSubmatch(src, -1) {
 			name := outermost(string(m[1]))
-			if !v2Package.MatchString(packageOf(name)) && !slices.Contains(known, name) && !slices.Contains(missing, name) {
+			if !v2Package().MatchString(packageOf(name)) && !slices.Contains(known, name) && !slices.Contains(missing, name) {
 				missing = append(missing, name)
 			}
 		}

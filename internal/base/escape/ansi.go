@@ -1,14 +1,12 @@
 package escape
 
 import (
-	"regexp"
 	"strings"
-	"sync"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
-var ansiSequence = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b\n]*(\a|\x1b\\)|\(B)`)
-})
+var ansiSequence = lazy.Regexp(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b\n]*(\a|\x1b\\)|\(B)`)
 
 // StripANSI removes the sequences that set colours, move the cursor or set the window title.
 func StripANSI(s string) string {

@@ -5,11 +5,12 @@ package escape
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Line escapes s for use within one line. Control characters, bidirectional controls and invalid UTF-8 are written as in a
@@ -65,14 +66,14 @@ func isControl(r rune) bool {
 var (
 	// GitHub runs "::name::" at the start of a line, and word wrapping can move any word there. The letter beyond f
 	// tells a command from an IPv6 address.
-	githubCommand = regexp.MustCompile(`(?i)(^|[\s\pZ])::([a-f]*[g-z-])`)
+	githubCommand = lazy.Regexp(`(?i)(^|[\s\pZ])::([a-f]*[g-z-])`)
 	// GitHub's older syntax and Azure's are recognized anywhere in a line.
 	bracketCommands = strings.NewReplacer("##[", `##\[`, "##vso[", `##vso\[`)
 )
 
 func disableCommands(s string) string {
 	if strings.Contains(s, "::") {
-		s = githubCommand.ReplaceAllString(s, `$1\::$2`)
+		s = githubCommand().ReplaceAllString(s, `$1\::$2`)
 	}
 	if strings.Contains(s, "##") {
 		s = bracketCommands.Replace(s)
@@ -103,7 +104,7 @@ var markdown = strings.NewReplacer(
 // Markdown escapes s for a Markdown paragraph or table cell.
 func Markdown(s string) string { return Mentions(markdown.Replace(Text(s))) }
 
-var mention = regexp.MustCompile(`(^|[^A-Za-z0-9])@([A-Za-z0-9\\])`)
+var mention = lazy.Regexp(`(^|[^A-Za-z0-9])@([A-Za-z0-9\\])`)
 
 // Mentions puts a zero-width space into each @name of Markdown or HTML, so that a comment notifies nobody. A backslash
 // does not prevent that.
@@ -111,7 +112,7 @@ func Mentions(s string) string {
 	if !strings.Contains(s, "@") {
 		return s
 	}
-	return mention.ReplaceAllString(s, "$1@&#8203;$2")
+	return mention().ReplaceAllString(s, "$1@&#8203;$2")
 }
 
 // JSONWriter writes the controls that JSON encoders leave in strings as \u escapes, which keeps every value the same.

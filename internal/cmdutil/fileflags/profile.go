@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
@@ -101,10 +101,10 @@ func (p *Profile) Bind(cmd *cobra.Command, names ...string) {
 	}
 }
 
-var customTypePattern = regexp.MustCompile(`^(\S+/)?([\w.]+|[\w.]*\*)$`)
+var customTypePattern = lazy.Regexp(`^(\S+/)?([\w.]+|[\w.]*\*)$`)
 
 func parseCustomType(s string) (string, error) {
-	if !customTypePattern.MatchString(s) {
+	if !customTypePattern().MatchString(s) {
 		return "", errors.New(`must be the full name of a message, or a prefix that ends in "*"`)
 	}
 	return s, nil

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"go/version"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
@@ -76,7 +76,7 @@ func OneOf(word string, allowed []string) (string, error) {
 
 // suggestValue returns the hint for a word that is not allowed. Releases are near each other by number, not by spelling.
 func suggestValue(word string, allowed []string) []string {
-	if !releaseNumber.MatchString(word) || !slices.ContainsFunc(allowed, releaseNumber.MatchString) {
+	if !releaseNumber().MatchString(word) || !slices.ContainsFunc(allowed, releaseNumber().MatchString) {
 		return DidYouMean(word, allowed, "")
 	}
 
@@ -92,14 +92,14 @@ func compareReleases(a, b string) int {
 	return version.Compare("go"+NormalizeWord(a), "go"+NormalizeWord(b))
 }
 
-var releaseNumber = regexp.MustCompile(`^v?(\d+\.\d+)(\.\d+)?$`)
+var releaseNumber = lazy.Regexp(`^v?(\d+\.\d+)(\.\d+)?$`)
 
 // NormalizeWord maps equivalent spellings to one: RING_HASH and ring-hash, table and text, v1.39.2 and 1.39.
 func NormalizeWord(word string) string {
 	if word = strings.ReplaceAll(strings.ToLower(word), "_", "-"); word == "table" {
 		return "text"
 	}
-	return releaseNumber.ReplaceAllString(word, "$1")
+	return releaseNumber().ReplaceAllString(word, "$1")
 }
 
 // AliasFormatFlag makes --format another name for the flag that chooses a command's output format.

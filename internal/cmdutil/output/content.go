@@ -2,12 +2,12 @@ package output
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -31,29 +31,29 @@ const (
 )
 
 var (
-	blankText = regexp.MustCompile(`^\x{FEFF}?(\s|#.*|---|\{\s*\}|\[\s*\])*$`)
-	dumpStart = regexp.MustCompile(`^[{\s"]*configs[-":\s\[{]+@type[":\s]+type.googleapis.com/envoy.admin.`)
+	blankText = lazy.Regexp(`^\x{FEFF}?(\s|#.*|---|\{\s*\}|\[\s*\])*$`)
+	dumpStart = lazy.Regexp(`^[{\s"]*configs[-":\s\[{]+@type[":\s]+type.googleapis.com/envoy.admin.`)
 	// responseStart matches a text whose first key, after any comments and lines of a template, is that of assignments.
-	responseStart = regexp.MustCompile(`^\x{FEFF}?([-\s\[{]|#.*\n|\{[{%#].*\n|<%.*\n)*["']?(resources|@type|cluster(_n|N)ame|version(_i|I)nfo|type(_u|U)rl)["']?\s*[:{]`)
-	endpointWord  = regexp.MustCompile(`lb_endpoints|lbEndpoints|ClusterLoadAssignment`)
+	responseStart = lazy.Regexp(`^\x{FEFF}?([-\s\[{]|#.*\n|\{[{%#].*\n|<%.*\n)*["']?(resources|@type|cluster(_n|N)ame|version(_i|I)nfo|type(_u|U)rl)["']?\s*[:{]`)
+	endpointWord  = lazy.Regexp(`lb_endpoints|lbEndpoints|ClusterLoadAssignment`)
 	// otherWord matches what a proxy has beside assignments, and a kustomization, which has "resources" too.
-	otherWord = regexp.MustCompile(`(static|dynamic)(_r|R)esources|filter(_c|C)hains|virtual(_h|H)osts|load(_a|A)ssignment|eds(_c|C)luster|(?m:^(kind|patches\w*|configMapGenerator):)`)
+	otherWord = lazy.Regexp(`(static|dynamic)(_r|R)esources|filter(_c|C)hains|virtual(_h|H)osts|load(_a|A)ssignment|eds(_c|C)luster|(?m:^(kind|patches\w*|configMapGenerator):)`)
 	// nameField captures a literal cluster_name.
-	nameField = regexp.MustCompile(`(?m)^[^#\n]*\bcluster(?:_n|N)ame["']?: *["']?([\w./|:-]+)["',}\s]`)
+	nameField = lazy.Regexp(`(?m)^[^#\n]*\bcluster(?:_n|N)ame["']?: *["']?([\w./|:-]+)["',}\s]`)
 )
 
 // contentOf classifies a text, and returns the names of its assignments and clusters. written says how to read one that does not
 // show its format or shape.
 func contentOf(name string, data []byte, written eds.Options) (Content, []string) {
 	switch {
-	case blankText.Match(data):
+	case blankText().Match(data):
 		return Blank, nil
 	case bytes.Contains(data, []byte(`"$id": "urn:edsctl:schema:`)):
 		return Schema, nil
 	}
 
 	f := eds.NewLoader(eds.Options{ShareMetadata: true}).Load(name, data, false)
-	if dumpStart.Match(data) {
+	if dumpStart().Match(data) {
 		return Dump, namesIn(f)
 	}
 	if content := contentOfLoaded(f); content != Unrelated {
@@ -70,8 +70,8 @@ func contentOf(name string, data []byte, written eds.Options) (Content, []string
 	}
 
 	// Damage is a common reason to write assignments again.
-	if responseStart.Match(data) && endpointWord.Match(data) && !otherWord.Match(data) {
-		return Assignments, grouping.Distinct(grouping.Map(nameField.FindAllSubmatch(data, -1), func(m [][]byte) string { return string(m[1]) }))
+	if responseStart().Match(data) && endpointWord().Match(data) && !otherWord().Match(data) {
+		return Assignments, grouping.Distinct(grouping.Map(nameField().FindAllSubmatch(data, -1), func(m [][]byte) string { return string(m[1]) }))
 	}
 	return Unrelated, nil
 }

@@ -5,16 +5,16 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // reportStart matches the reports of edsctl that begin in a fixed way. The empty list is a GitLab report without findings.
-var reportStart = regexp.MustCompile(`^(` + strings.Join([]string{
+var reportStart = lazy.Regexp(`^(` + strings.Join([]string{
 	`\{\s*"format_version": ?"1"`,
 	`\{\s*"\$schema": "[^"]*sarif[^"]*",(?s:.{0,200})"name": "edsctl"`,
 	`<\?xml [^>]*>\s*<testsuites name="edsctl`,
@@ -28,13 +28,13 @@ var reportStart = regexp.MustCompile(`^(` + strings.Join([]string{
 }, "|") + `)`)
 
 // reportLine matches the keys of a report in YAML, which are sorted, and the last line of the text of validate.
-var reportLine = regexp.MustCompile(`(?m)^(format_version: "1"\n(.*\n)*(results|sweeps):|Checked \d+ .* in \d+ files?[:.])`)
+var reportLine = lazy.Regexp(`(?m)^(format_version: "1"\n(.*\n)*(results|sweeps):|Checked \d+ .* in \d+ files?[:.])`)
 
-func isReport(data []byte) bool { return reportStart.Match(data) || reportLine.Match(data) }
+func isReport(data []byte) bool { return reportStart().Match(data) || reportLine().Match(data) }
 
 // textForPeople matches the tables and the Markdown that have no fixed start. A comment could quote them, so they do not permit
 // a report to replace a file.
-var textForPeople = regexp.MustCompile(`^(\*\*)?(` + strings.Join([]string{
+var textForPeople = lazy.Regexp(`^(\*\*)?(` + strings.Join([]string{
 	`(.*\n){0,3}.* \(\S*[.:]\S*, (Envoy|gRPC|grpc-)[a-zA-Z -]*, [a-z\\_]+[,)]`, // simulate names the client and the policy
 	`.*: (Envoy|gRPC) rejects this `,
 	`Incomplete: \d+ `,

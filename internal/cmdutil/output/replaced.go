@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/fserror"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
@@ -33,7 +33,7 @@ type Replacement struct {
 }
 
 // templatedName captures a cluster_name that a template fills in, and that therefore does not load as a string.
-var templatedName = regexp.MustCompile(`(?m)^[^#\n]*\bcluster(?:_n|N)ame: *(\{\{.*?\}\})`)
+var templatedName = lazy.Regexp(`(?m)^[^#\n]*\bcluster(?:_n|N)ame: *(\{\{.*?\}\})`)
 
 // Check refuses to replace a file that holds more than the document, or something else.
 func (r Replacement) Check(env *console.Process) error {
@@ -53,7 +53,7 @@ func (r Replacement) Check(env *console.Process) error {
 	if old == Blank {
 		return nil
 	}
-	for _, m := range templatedName.FindAllSubmatch(data, -1) {
+	for _, m := range templatedName().FindAllSubmatch(data, -1) {
 		if !bytes.Contains(r.Data, m[1]) {
 			oldNames = append(oldNames, string(m[1]))
 		}

@@ -32,7 +32,7 @@ func RemoveStaleReports(env *console.Process, cmd *cobra.Command, code int) {
 // removeReport reports whether a file looked like a report, and could be removed.
 func removeReport(env *console.Process, file string) bool {
 	data, err := os.ReadFile(file)
-	if err != nil || !isReport(data) && !textForPeople.Match(data) {
+	if err != nil || !isReport(data) && !textForPeople().Match(data) {
 		return false
 	}
 	to, err := Destination(env, file)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/canonical"
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
@@ -48,7 +48,7 @@ func (o *CallerFlags) Bind(cmd *cobra.Command) {
 }
 
 // furtherPair is the beginning of a second KEY=VALUE within a value.
-var furtherPair = regexp.MustCompile(`[,;\s][\pL_][^,=\s]*\s*=`)
+var furtherPair = lazy.Regexp(`[,;\s][\pL_][^,=\s]*\s*=`)
 
 // parseKeyValue refuses a list of pairs, which would otherwise be one value that silently matches nothing.
 func parseKeyValue(s string) (keyValue, error) {
@@ -56,7 +56,7 @@ func parseKeyValue(s string) (keyValue, error) {
 	if err != nil {
 		return keyValue{}, err
 	}
-	if furtherPair.MatchString(value) && !isDelimited(value) {
+	if furtherPair().MatchString(value) && !isDelimited(value) {
 		return keyValue{}, errors.New("takes one KEY=VALUE; repeat the flag for each, or put the value in double quotes if the rest belongs to it")
 	}
 	return keyValue{key, value}, nil

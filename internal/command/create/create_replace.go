@@ -5,13 +5,13 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
@@ -27,7 +27,7 @@ import (
 )
 
 // resourcesKey matches the list of a response in YAML, JSON or text protobuf.
-var resourcesKey = regexp.MustCompile(`(?m)^resources\b|"resources"\s*:`)
+var resourcesKey = lazy.Regexp(`(?m)^resources\b|"resources"\s*:`)
 
 // keepShape loads the file that the output replaces, if any, and returns its shape unless --to-shape is given.
 func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape) {
@@ -42,7 +42,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape) {
 	}
 	switch r := old.Resources[0]; {
 	case r.Unreadable && r.Absent:
-		if resourcesKey.Match(data) { // a damaged file is a common reason to create it again
+		if resourcesKey().Match(data) { // a damaged file is a common reason to create it again
 			shape = eds.ShapeResponse
 		}
 	case !r.Embedded && slices.Contains(convert.Shapes(), r.Shape):

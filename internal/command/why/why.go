@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
@@ -194,7 +194,7 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 }
 
 // clusterName matches a word without an extension or a directory, and the name of one of Istio's clusters.
-var clusterName = regexp.MustCompile(`^(\w[\w-]*|\w+\|[\w.|*-]+)$`)
+var clusterName = lazy.Regexp(`^(\w[\w-]*|\w+\|[\w.|*-]+)$`)
 
 // suggestNarrowing adds a hint to the error of each missing file whose name looks like an IP address or a cluster.
 func suggestNarrowing(err error) error {
@@ -209,7 +209,7 @@ func suggestNarrowing(err error) error {
 		case !errors.Is(leaf, fs.ErrNotExist):
 		case notIP == nil:
 			return hint.With(leaf, "to ask about an endpoint, use --endpoint "+cmdline.Quote(name), "to read a running Envoy, add the port of its admin interface")
-		case clusterName.MatchString(name):
+		case clusterName().MatchString(name):
 			return hint.With(leaf, "to ask about a cluster, use --name "+cmdline.Quote(name))
 		}
 		return leaf

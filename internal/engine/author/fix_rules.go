@@ -2,7 +2,6 @@ package author
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/literal"
 	"github.com/edsctl/edsctl/internal/engine/textedit"
 	"github.com/edsctl/edsctl/internal/read/document"
@@ -126,12 +126,12 @@ func (f *fixer) valueType(p diag.Problem) []document.Patch {
 }
 
 // percentText matches "60", "2.5" and "0.5%". A bare 0.5 could also mean one half, so it is left to the user.
-var percentText = regexp.MustCompile(`^(0|[1-9][0-9]?(\.[0-9]+)?|100|0\.[0-9]+%)%?$`)
+var percentText = lazy.Regexp(`^(0|[1-9][0-9]?(\.[0-9]+)?|100|0\.[0-9]+%)%?$`)
 
 // percentage writes a FractionalPercent for a plain percentage.
 func (f *fixer) percentage(p diag.Problem) []document.Patch {
 	n, ok := f.scalarAt(p)
-	if !ok || !percentText.MatchString(n.Text()) {
+	if !ok || !percentText().MatchString(n.Text()) {
 		return nil
 	}
 	percent, err := parseFractionalPercent(n.Text())

@@ -8,10 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -117,10 +117,10 @@ func (b *Baseline) Marshal() ([]byte, error) {
 	return append(data, '\n'), err
 }
 
-var listIndex = regexp.MustCompile(`\[\d+\]`)
+var listIndex = lazy.Regexp(`\[\d+\]`)
 
 func (e Entry) withoutIndexes() Entry {
-	e.Path = listIndex.ReplaceAllString(e.Path, "[]")
+	e.Path = listIndex().ReplaceAllString(e.Path, "[]")
 	return e
 }
 

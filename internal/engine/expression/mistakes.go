@@ -3,7 +3,6 @@ package expression
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,14 +10,16 @@ import (
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/parser"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // percentage captures a number before a % that has no second operand. It matches strings too, so as to skip them.
-var percentage = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|(\d*\.?\d+)\s*%\s*(?:$|[^\w\s(])`)
+var percentage = lazy.Regexp(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|(\d*\.?\d+)\s*%\s*(?:$|[^\w\s(])`)
 
 // PercentHints says how to write the first percentage in an expression that does not compile, if it has one.
 func PercentHints(text string) []string {
-	for _, match := range percentage.FindAllStringSubmatch(text, -1) {
+	for _, match := range percentage().FindAllStringSubmatch(text, -1) {
 		if percent, err := strconv.ParseFloat(match[1], 64); err == nil {
 			return []string{adviseFraction(percent)}
 		}

@@ -3,7 +3,6 @@ package expression
 import (
 	"net"
 	"net/netip"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -78,10 +78,10 @@ func namesLocality(name string, locality *corev3.Locality) bool {
 	return canonical.Locality(canonical.ParseLocality(name)) == canonical.Locality(locality)
 }
 
-var socketPath = regexp.MustCompile(`^(\.{0,2}/|@|envoy://)|^[\w./-]+\.sock(et)?$`)
+var socketPath = lazy.Regexp(`^(\.{0,2}/|@|envoy://)|^[\w./-]+\.sock(et)?$`)
 
 func canNameAddress(text string) bool {
-	if parseIP(text).IsValid() || canonical.IsHostName(text) || socketPath.MatchString(text) {
+	if parseIP(text).IsValid() || canonical.IsHostName(text) || socketPath().MatchString(text) {
 		return true
 	}
 	if _, err := netip.ParseAddrPort(text); err == nil {

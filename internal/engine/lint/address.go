@@ -3,14 +3,13 @@ package lint
 import (
 	"fmt"
 	"net/netip"
-	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // kind of an address, as Envoy distinguishes them.
@@ -143,9 +142,7 @@ func resolvePipe(p *corev3.Pipe) address {
 
 // interfaceName are the names that Linux, container runtimes and network plugins give to interfaces. Whether one exists
 // on Envoy's host cannot be known here, so a zone of such a name is taken to be right, and any other to be wrong.
-var interfaceName = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(lo|(eth|wlan|bond|team|tun|tap|veth|dummy|br|docker|virbr|ib|usb|net|wg|cni|vxlan|cali|flannel)[0-9a-f.:-]*|(en|wl|ww|sl)[ospxbc][0-9a-z]+)$`)
-})
+var interfaceName = lazy.Regexp(`^(lo|(eth|wlan|bond|team|tun|tap|veth|dummy|br|docker|virbr|ib|usb|net|wg|cni|vxlan|cali|flannel)[0-9a-f.:-]*|(en|wl|ww|sl)[ospxbc][0-9a-z]+)$`)
 
 // parseIP reads an address as Envoy does (network/utility.cc, parseInternetAddressNoThrow): IPv4 by inet_pton, IPv6 by
 // getaddrinfo with AI_NUMERICHOST; C strings end at a NUL byte.

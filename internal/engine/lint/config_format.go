@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -44,9 +44,7 @@ var operators = sync.OnceValue(func() map[string]operator {
 })
 
 // percentSign matches an escaped percent sign, a command with its argument and length, or a stray percent sign.
-var percentSign = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`%%|%([A-Z0-9_]+)(?:\((.*?)\))?(:[0-9]+)?%|%`)
-})
+var percentSign = lazy.Regexp(`%%|%([A-Z0-9_]+)(?:\((.*?)\))?(:[0-9]+)?%|%`)
 
 // formats checks the format strings of access logs, local replies, rewrites and added headers.
 func (k configCheck) formats(v envoyapi.Visit) {

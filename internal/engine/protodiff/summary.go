@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/textedit"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/read/redact"
@@ -114,11 +114,11 @@ func (d *Difference) unset(side int) string {
 	}
 }
 
-var onlyName = regexp.MustCompile(`^\{(name: "[^"]*"(, typed_config: \{\})?)?\}$`)
+var onlyName = lazy.Regexp(`^\{(name: "[^"]*"(, typed_config: \{\})?)?\}$`)
 
 // details returns the value of an added or removed element, unless its path says all of it.
 func details(value string) string {
-	if onlyName.MatchString(value) {
+	if onlyName().MatchString(value) {
 		return ""
 	}
 	return ": " + value
@@ -202,10 +202,10 @@ func elementNames(scope redact.Scope, list protoreflect.List) string {
 	return strings.Join(names, ", ")
 }
 
-var category = regexp.MustCompile(`^envoy\.(filters\.(http|network|listener)|access_loggers)\.`)
+var category = lazy.Regexp(`^envoy\.(filters\.(http|network|listener)|access_loggers)\.`)
 
 // withoutCategory turns envoy.filters.http.cors into cors.
-func withoutCategory(name string) string { return category.ReplaceAllString(name, "") }
+func withoutCategory(name string) string { return category().ReplaceAllString(name, "") }
 
 // AroundChange shortens two long texts to all that differs between them, with a little of what surrounds it.
 func AroundChange(was, now string) (string, string) {

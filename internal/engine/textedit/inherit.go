@@ -1,15 +1,15 @@
 package textedit
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // copiedSetting matches a line with a setting that a successor keeps, even if the rest of the line changes.
-var copiedSetting = regexp.MustCompile(`(?i)weight|metadata|health_?check`)
+var copiedSetting = lazy.Regexp(`(?i)weight|metadata|health_?check`)
 
 // withCommentsOf adds the comments of a block list's item to the lines of its successor, whose dash stands at a column. A
 // comment inside the item is kept if the line that it is about has a counterpart.
@@ -79,7 +79,7 @@ func counterpart(code string, lines []string) int {
 	return slices.IndexFunc(lines, func(line string) bool {
 		line = strings.Trim(line, padding)
 		lineKey, _, _ := strings.Cut(line, ":")
-		isNamedSetting := lineKey == key && copiedSetting.MatchString(code)
+		isNamedSetting := lineKey == key && copiedSetting().MatchString(code)
 		return line == code || isNamedSetting
 	})
 }

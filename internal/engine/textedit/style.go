@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 )
 
@@ -218,9 +218,9 @@ func lineEnd(src []byte, at int) int {
 
 // plainWord is a text that every YAML reader takes as a string when it is not in quotes.
 var (
-	plainWord    = regexp.MustCompile(`^[A-Za-z_/]([A-Za-z0-9_./|:+=@~$()-]*[A-Za-z0-9_./|+=@~$()-])?$`)
-	plainAddress = regexp.MustCompile(`^[0-9]+(\.[0-9]+){3}(/[0-9]+)?$`)
-	plainSeconds = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?s$`)
+	plainWord    = lazy.Regexp(`^[A-Za-z_/]([A-Za-z0-9_./|:+=@~$()-]*[A-Za-z0-9_./|+=@~$()-])?$`)
+	plainAddress = lazy.Regexp(`^[0-9]+(\.[0-9]+){3}(/[0-9]+)?$`)
+	plainSeconds = lazy.Regexp(`^[0-9]+(\.[0-9]+)?s$`)
 )
 
 // isPlain tells whether a string needs no quotes in YAML, in block and flow style, whoever reads it.
@@ -229,7 +229,7 @@ func isPlain(s string) bool {
 	case "y", "n", "yes", "no", "on", "off", "true", "false", "null":
 		return false
 	}
-	return plainWord.MatchString(s) || plainAddress.MatchString(s) || plainSeconds.MatchString(s)
+	return plainWord().MatchString(s) || plainAddress().MatchString(s) || plainSeconds().MatchString(s)
 }
 
 // Quote writes a string in double quotes, as JSON and YAML both read it.

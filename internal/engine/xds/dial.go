@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/url"
 	"os"
-	"regexp"
 	"strings"
 	"time"
 
@@ -22,6 +21,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/fserror"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/internal/model/subscription"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
@@ -118,8 +118,8 @@ func (d *Dial) maxMsgSize() int64 {
 var errUserInfo = errors.New("a user or password is not accepted here: use -H or --bearer-token-file")
 
 var (
-	hostAndPort = regexp.MustCompile(`^(\[.*\]|[^:]*)(:\d+)?$`)
-	serverAfter = regexp.MustCompile(`@([\w.-]+|\[[\w:.%]+\]):\d+([/?#]|$)`)
+	hostAndPort = lazy.Regexp(`^(\[.*\]|[^:]*)(:\d+)?$`)
+	serverAfter = lazy.Regexp(`@([\w.-]+|\[[\w:.%]+\]):\d+([/?#]|$)`)
 )
 
 // HasUserInfo reports whether a URL has a user or password. A password may contain a character that ends the host for
@@ -132,7 +132,7 @@ func HasUserInfo(s string) bool {
 	}
 
 	host := rest[:strings.IndexAny(rest+"/", "/?#")]
-	if strings.Contains(host, "@") || !hostAndPort.MatchString(host) {
+	if strings.Contains(host, "@") || !hostAndPort().MatchString(host) {
 		return true
 	}
 
@@ -142,7 +142,7 @@ func HasUserInfo(s string) bool {
 		return false
 	}
 	isWebPath := strings.HasPrefix(scheme, "http") && !strings.HasSuffix(before, "/") // unlike /@user, or a name such as web@file
-	return isWebPath || serverAfter.MatchString(rest)
+	return isWebPath || serverAfter().MatchString(rest)
 }
 
 // ParseServer splits a --server value into a target and what its scheme says about encryption: nil says nothing.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -213,7 +213,7 @@ func (all services) find(name string) (svc *service, port string) {
 	}
 
 	switch parts := strings.Split(name, "/"); {
-	case len(parts) >= 4 && parts[0] == "service" && portNumber.MatchString(parts[3]):
+	case len(parts) >= 4 && parts[0] == "service" && portNumber().MatchString(parts[3]):
 		// Envoy Gateway: service/NAMESPACE/SERVICE/PORT[/PROTOCOL]
 		return all.lookup(parts[2], parts[1]), parts[3]
 	case len(parts) == 3: // Contour's assignment: NAMESPACE/SERVICE/PORT_NAME
@@ -239,12 +239,12 @@ func (all services) find(name string) (svc *service, port string) {
 	return nil, ""
 }
 
-var portNumber = regexp.MustCompile(`^\d{1,5}$`)
+var portNumber = lazy.Regexp(`^\d{1,5}$`)
 
 // named returns the ports that a cluster's name leaves open. A number leaves all open: it is the port of the service,
 // while slices have that of the pods.
 func (ports portEndpoints) named(port string) portEndpoints {
-	if port == "" || portNumber.MatchString(port) {
+	if port == "" || portNumber().MatchString(port) {
 		return ports
 	}
 	ports = maps.Clone(ports)

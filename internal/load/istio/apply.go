@@ -89,7 +89,7 @@ func (c *cluster) admit(o *Object) bool {
 		return false
 	}
 	if o.manifest.Treatment.Patch {
-		o.leaveOut(o.kustomizeDoubt(specFields))
+		o.leaveOut(o.kustomizeDoubt(specFields()))
 		return false
 	}
 

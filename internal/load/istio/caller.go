@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -22,11 +22,11 @@ type Workload struct {
 	Gateway         bool
 }
 
-var workloadSyntax = regexp.MustCompile(`^([a-z0-9](?:[-a-z0-9]*[a-z0-9])?)(?:/(gateway/)?([a-z0-9][-a-z0-9.]*))?$`)
+var workloadSyntax = lazy.Regexp(`^([a-z0-9](?:[-a-z0-9]*[a-z0-9])?)(?:/(gateway/)?([a-z0-9][-a-z0-9.]*))?$`)
 
 // ParseWorkload parses NAMESPACE[/[gateway/]NAME].
 func ParseWorkload(s string) (Workload, error) {
-	match := workloadSyntax.FindStringSubmatch(s)
+	match := workloadSyntax().FindStringSubmatch(s)
 	if match == nil {
 		return Workload{}, errors.New("must be NAMESPACE or NAMESPACE/NAME, with the name of a Pod or Deployment, or NAMESPACE/gateway/NAME")
 	}
@@ -225,12 +225,12 @@ func proxyImage(p *pod) string {
 	return ""
 }
 
-var releaseTag = regexp.MustCompile(`:(1\.\d+)\.\d+`)
+var releaseTag = lazy.Regexp(`:(1\.\d+)\.\d+`)
 
 // otherRelease returns a release of Istio that sidecars in the input run, if it is not the given one.
 func (c *cluster) otherRelease(release string) string {
 	for _, p := range all[*pod](c) {
-		if match := releaseTag.FindStringSubmatch(proxyImage(p)); match != nil && match[1] != release {
+		if match := releaseTag().FindStringSubmatch(proxyImage(p)); match != nil && match[1] != release {
 			return match[1]
 		}
 	}

@@ -200,7 +200,7 @@ func (c *cluster) refuse(o *Object, reason string) { c.refuseAt(o, k8s.Child(o.N
 func (c *cluster) refuseAt(o *Object, at document.Node, reason string) {
 	if o.needsVariables(reason) {
 		o.leaveOut(o.variablesDoubt())
-	} else if d := o.kustomizeDoubt(specFields); d != nil {
+	} else if d := o.kustomizeDoubt(specFields()); d != nil {
 		o.leaveOut(d)
 	} else {
 		c.invalid = append(c.invalid, o.problem(ruleObjectInvalid, diag.Error, at, "%s is not valid and is left out: %s", o, reason))

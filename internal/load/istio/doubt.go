@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -80,24 +81,24 @@ func (o *Object) kustomizeDoubt(fields *regexp.Regexp) *doubt {
 
 // The words by which the text of a Kustomize edit refers to the fields that decide where requests go.
 var (
-	specFields    = regexp.MustCompile(`spec|\$patch`)
-	hostFields    = regexp.MustCompile(`host`)
-	podFields     = regexp.MustCompile(`labels|selector|ports|\$patch`)
-	stoppedFields = regexp.MustCompile(podFields.String() + `|replicas`)
+	specFields    = lazy.Regexp(`spec|\$patch`)
+	hostFields    = lazy.Regexp(`host`)
+	podFields     = lazy.Regexp(`labels|selector|ports|\$patch`)
+	stoppedFields = lazy.Regexp(podFields().String() + `|replicas`)
 )
 
 // unrenderedDoubt returns the doubt about a valid object that Kustomize or a substitution changes before it is applied.
 func (o *Object) unrenderedDoubt() *doubt {
-	fields := podFields
+	fields := podFields()
 	switch {
 	case o.manifest.Live:
 		return nil
 	case o.Kind != "EnvoyFilter" && k8s.HasVariable(o.selections()): // filters have scripts and format strings
 		return o.variablesDoubt()
 	case o.isRule():
-		fields = specFields
+		fields = specFields()
 	case o.IsStopped():
-		fields = stoppedFields
+		fields = stoppedFields()
 	}
 	return o.kustomizeDoubt(fields)
 }

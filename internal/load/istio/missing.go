@@ -284,7 +284,7 @@ func (o *Object) mayServe(host string) bool {
 	if len(hosts) == 0 {
 		return o.Kind != "Canary" // which is then only for sidecars
 	}
-	return o.kustomizeDoubt(hostFields) != nil ||
+	return o.kustomizeDoubt(hostFields()) != nil ||
 		slices.ContainsFunc(hosts, func(pattern string) bool { return covers(pattern, host) || k8s.HasVariable(pattern) })
 }
 

@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -27,7 +27,7 @@ const (
 type controlPlane struct{ namespace, revision string }
 
 // istiodAddress matches the name of istiod's Service, and captures its namespace.
-var istiodAddress = regexp.MustCompile(`\bistiod[-a-z0-9]*\.([-a-z0-9]+)\.svc\b`)
+var istiodAddress = lazy.Regexp(`\bistiod[-a-z0-9]*\.([-a-z0-9]+)\.svc\b`)
 
 // controlPlane returns the istiod that configures the pod's sidecar, if it has one.
 func (p *pod) controlPlane() (controlPlane, bool) {
@@ -39,7 +39,7 @@ func (p *pod) controlPlane() (controlPlane, bool) {
 		_ = json.Unmarshal([]byte(p.Metadata.Annotations["sidecar.istio.io/status"]), &injection) // it may be absent
 		revision := cmp.Or(p.Metadata.Annotations[revisionKey], injection.Revision, p.Metadata.Labels[revisionKey])
 		plane := controlPlane{istioNamespace, cmp.Or(revision, defaultRevision)}
-		if match := istiodAddress.FindStringSubmatch(c.env("PROXY_CONFIG") + " " + c.env("CA_ADDR")); match != nil {
+		if match := istiodAddress().FindStringSubmatch(c.env("PROXY_CONFIG") + " " + c.env("CA_ADDR")); match != nil {
 			plane.namespace = match[1]
 		}
 		return plane, true

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
@@ -180,13 +180,13 @@ func (p *parser) reportUnreadable(at document.Node, name string, err error) {
 }
 
 var (
-	remotePath         = regexp.MustCompile(`://|^git::|^[\w.-]+@[\w.-]+[:/]|^(?i:github\.com)[:/]|\?(ref|version)=`)
+	remotePath         = lazy.Regexp(`://|^git::|^[\w.-]+@[\w.-]+[:/]|^(?i:github\.com)[:/]|\?(ref|version)=`)
 	errNoKustomization = errors.New("the directory has no kustomization")
 )
 
 func (p *parser) listResources(nodes []document.Node) (entries []Entry) {
 	for _, n := range nodes {
-		if remotePath.MatchString(n.Text()) {
+		if remotePath().MatchString(n.Text()) {
 			p.k.hasGaps = true
 			p.k.Opaque = append(p.k.Opaque, Text{p.file, n})
 			continue
@@ -221,18 +221,18 @@ func (p *parser) readCharts(root document.Node) {
 }
 
 var (
-	topLevelKey = regexp.MustCompile(`^(\w+):`)
-	pathWord    = regexp.MustCompile(`[\pL\pN_./:@+-]+`)
+	topLevelKey = lazy.Regexp(`^(\w+):`)
+	pathWord    = lazy.Regexp(`[\pL\pN_./:@+-]+`)
 	// notLiteral matches a comment, and a word with a placeholder, of which the rest may be the name of something else.
-	notLiteral = regexp.MustCompile(`#.*|[^\s,\[]*\{\{.*?\}\}[^\s,]*`)
+	notLiteral = lazy.Regexp(`#.*|[^\s,\[]*\{\{.*?\}\}[^\s,]*`)
 )
 
 // listMentioned lists the files and directories that the lines of an invalid kustomization name.
 func (p *parser) listMentioned(text string) {
 	key := ""
 	for line := range strings.Lines(text) {
-		line = notLiteral.ReplaceAllString(line, "")
-		if match := topLevelKey.FindStringSubmatch(line); match != nil {
+		line = notLiteral().ReplaceAllString(line, "")
+		if match := topLevelKey().FindStringSubmatch(line); match != nil {
 			key = match[1]
 			line = line[len(match[0]):]
 		}
@@ -241,7 +241,7 @@ func (p *parser) listMentioned(text string) {
 		if slices.Contains(resourceKeys(), key) {
 			role = Resource
 		}
-		for _, word := range pathWord.FindAllString(line, -1) {
+		for _, word := range pathWord().FindAllString(line, -1) {
 			_, _ = p.list(word, role) // most words are no paths
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"path/filepath"
-	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -17,7 +17,7 @@ const (
 	defaultValues = "values.yaml"
 )
 
-var proxyChart = regexp.MustCompile(`envoy|istio`)
+var proxyChart = lazy.Regexp(`envoy|istio`)
 
 // readChart fills in a bundle, and reports whether its directory holds a chart.
 func (c *Catalog) readChart(b *bundle) bool {
@@ -33,7 +33,7 @@ func (c *Catalog) readChart(b *bundle) bool {
 			}
 			if dir, isLocal := strings.CutPrefix(repository, "file://"); isLocal {
 				c.include(b, dir, kustomize.Instruction)
-			} else if proxyChart.MatchString(k8s.Text(dependency, "name") + repository) {
+			} else if proxyChart().MatchString(k8s.Text(dependency, "name") + repository) {
 				b.remoteProxy = true
 			}
 		}

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/config"
 )
 
@@ -31,12 +31,12 @@ type Command struct {
 	Dir string
 }
 
-var namePrefix = regexp.MustCompile(`^\s*(\w[\w.-]*)=`)
+var namePrefix = lazy.Regexp(`^\s*(\w[\w.-]*)=`)
 
 // Parse reads [NAME=]COMMAND. Quotes work as in a shell, but nothing is expanded.
 func Parse(text string) (Command, error) {
 	var c Command
-	if match := namePrefix.FindStringSubmatch(text); match != nil {
+	if match := namePrefix().FindStringSubmatch(text); match != nil {
 		c.Name = match[1]
 		c.Environment = match[1]
 		text = text[len(match[0]):]

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -181,8 +182,8 @@ func startFields(kind string, containers, volumes []string) (w watch) {
 }
 
 var (
-	variableUse = regexp.MustCompile(`\$[({]?(\w+)`)
-	variableKey = regexp.MustCompile(`KeyRef":\{"key":"([^"]+)"`)
+	variableUse = lazy.Regexp(`\$[({]?(\w+)`)
+	variableKey = lazy.Regexp(`KeyRef":\{"key":"([^"]+)"`)
 )
 
 func captures(pattern *regexp.Regexp, lines []string) []string {
@@ -208,7 +209,7 @@ func (s *survey) describeProxy(o *kustomize.Object, containers []string) effect 
 		}
 	}
 
-	variables := captures(variableUse, e.lines)
+	variables := captures(variableUse(), e.lines)
 	if len(variables) == 0 {
 		return e
 	}
@@ -219,7 +220,7 @@ func (s *survey) describeProxy(o *kustomize.Object, containers []string) effect 
 	}
 	s.addFields(&e, o, w)
 	for _, source := range s.maps {
-		s.addKeys(&e, source, append(captures(variableKey, e.lines), variables...)...)
+		s.addKeys(&e, source, append(captures(variableKey(), e.lines), variables...)...)
 	}
 	return e
 }

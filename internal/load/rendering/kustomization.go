@@ -25,7 +25,7 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 
 	for _, chart := range k.Charts {
 		b.flag = "--enable-helm"
-		b.remoteProxy = b.remoteProxy || proxyChart.MatchString(chart.Name+chart.Repository)
+		b.remoteProxy = b.remoteProxy || proxyChart().MatchString(chart.Name+chart.Repository)
 	}
 	return true
 }

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -123,24 +123,24 @@ func keysTo(part string, d k8s.Difference) []string {
 	return keys
 }
 
-var imageKey = regexp.MustCompile(`(?i)(^|\.)(tag|digest|\w*image(_?tag)?|\w*images?\..*)$`)
+var imageKey = lazy.Regexp(`(?i)(^|\.)(tag|digest|\w*image(_?tag)?|\w*images?\..*)$`)
 
 func isImage(part string, d k8s.Difference) bool {
-	return imageKey.MatchString(strings.Join(keysTo(part, d), "."))
+	return imageKey().MatchString(strings.Join(keysTo(part, d), "."))
 }
 
 // routingKey matches route, httpRoutes and istio-gateway, but not router or pushgateway.
-var routingKey = regexp.MustCompile(`(^|[^A-Za-z])(?i:((http|grpc|tcp|tls)_?)?routes?|gateways?|mesh|istio|envoy|virtual_?services?|destination_?rules?)($|[^a-z])|` +
+var routingKey = lazy.Regexp(`(^|[^A-Za-z])(?i:((http|grpc|tcp|tls)_?)?routes?|gateways?|mesh|istio|envoy|virtual_?services?|destination_?rules?)($|[^a-z])|` +
 	`(Routes?|Gateways?|Mesh|Istio|Envoy|VirtualServices?|DestinationRules?)($|[^a-z])`)
 
 // namesRouting reports whether a difference is below, or contains, a key that names routes, gateways or the mesh.
 func (a *version) namesRouting(part string, d k8s.Difference) bool {
 	var mentions func(n document.Node) bool
 	mentions = func(n document.Node) bool {
-		inField := func(f k8s.Field) bool { return routingKey.MatchString(f.Key.Text()) || mentions(f.Value) }
+		inField := func(f k8s.Field) bool { return routingKey().MatchString(f.Key.Text()) || mentions(f.Value) }
 		return a.relevant([]byte(n.Text())) || slices.ContainsFunc(k8s.Fields(n), inField) || slices.ContainsFunc(k8s.Items(n), mentions)
 	}
-	return slices.ContainsFunc(keysTo(part, d), routingKey.MatchString) || mentions(d.Old) || mentions(d.New)
+	return slices.ContainsFunc(keysTo(part, d), routingKey().MatchString) || mentions(d.Old) || mentions(d.New)
 }
 
 // chartOf returns the local chart with proxy or mesh configuration that a difference reaches, or nil.

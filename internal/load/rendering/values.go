@@ -3,11 +3,11 @@ package rendering
 import (
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -63,7 +63,7 @@ func (c *Catalog) hasSetting(chart *bundle, keys [][2]string) bool {
 		defaults := k8s.Fields(root(c.read(resolve(chart.dir, defaultValues))))
 		chart.settings = grouping.Set(defaults, func(f k8s.Field) string { return f.Key.Text() })
 		for path := range chart.files {
-			for _, match := range usedValue.FindAllSubmatch(c.read(path), -1) {
+			for _, match := range usedValue().FindAllSubmatch(c.read(path), -1) {
 				chart.settings[string(match[1])] = true
 			}
 		}
@@ -73,16 +73,16 @@ func (c *Catalog) hasSetting(chart *bundle, keys [][2]string) bool {
 	})
 }
 
-var usedValue = regexp.MustCompile(`\.Values\.(\w+)`)
+var usedValue = lazy.Regexp(`\.Values\.(\w+)`)
 
-var topLevelKey = regexp.MustCompile(`(?m)^["']?([\w.-]+)["']?:`)
+var topLevelKey = lazy.Regexp(`(?m)^["']?([\w.-]+)["']?:`)
 
 // changedKeys returns the first two keys on the way to each value that differs. If a text does not parse, which is usual for a
 // template, any of its keys may have changed.
 func changedKeys(before, after []byte) (keys [][2]string) {
 	for _, text := range [][]byte{before, after} {
 		if _, err := k8s.Parse(text, document.Limits{}); err != nil {
-			for _, match := range topLevelKey.FindAllSubmatch(text, -1) {
+			for _, match := range topLevelKey().FindAllSubmatch(text, -1) {
 				keys = append(keys, [2]string{string(match[1])})
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -21,7 +22,9 @@ const (
 )
 
 // isIndex matches the steps that may mean any item, because earlier patches can reorder a list.
-var isIndex = regexp.MustCompile(`^(\d+|-|\*)$`).MatchString
+func isIndex(step string) bool { return indexStep().MatchString(step) }
+
+var indexStep = lazy.Regexp(`^(\d+|-|\*)$`)
 
 func isSameStep(watched, step string) bool {
 	return watched == step || watched == anyStep || isIndex(watched) || isIndex(step) || watched == istioStep && strings.Contains(step, "istio")

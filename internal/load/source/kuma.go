@@ -3,17 +3,17 @@ package source
 import (
 	"cmp"
 	"errors"
-	"regexp"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/connfail"
 	"github.com/edsctl/edsctl/internal/engine/xds"
 )
 
 // kumaKey matches the keys of the node metadata that kuma-dp sets. Other control planes use names such as dataplane.region.
-var kumaKey = regexp.MustCompile(`^dataplane\.(admin|appProbeProxy|dns|proxyType|readinessReporter|resource|token)(\.|$)`)
+var kumaKey = lazy.Regexp(`^dataplane\.(admin|appProbeProxy|dns|proxyType|readinessReporter|resource|token)(\.|$)`)
 
 // ErrKumaLockout is returned instead of holding the node id of a Kuma proxy.
 var ErrKumaLockout error = ArgumentError{errors.New("connecting to Kuma with a proxy's node id can lock that proxy out; pass --allow-lockout to do it anyway")}
@@ -22,7 +22,7 @@ var ErrKumaLockout error = ArgumentError{errors.New("connecting to Kuma with a p
 // allows one stream per node id, so connecting as a live proxy can lock that proxy out.
 func IsKuma(preset string, node *corev3.Node) bool {
 	for key := range node.GetMetadata().GetFields() {
-		if kumaKey.MatchString(key) {
+		if kumaKey().MatchString(key) {
 			return true
 		}
 	}

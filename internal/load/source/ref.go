@@ -2,11 +2,11 @@ package source
 
 import (
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/xds"
 )
 
@@ -33,14 +33,14 @@ type Ref struct {
 
 var (
 	// kubectlProxy matches HOST:PORT and the path under which the Kubernetes API server proxies a pod or service.
-	kubectlProxy = regexp.MustCompile(`^([^/]+/api/v1/namespaces/[^/]+/(?:pods|services)/[^/]+/proxy)(?:/(.*))?$`)
+	kubectlProxy = lazy.Regexp(`^([^/]+/api/v1/namespaces/[^/]+/(?:pods|services)/[^/]+/proxy)(?:/(.*))?$`)
 	// kubernetesPort matches k8s://NAMESPACE/KIND/NAME:PORT, followed by names.
-	kubernetesPort = regexp.MustCompile(`^(k8s://[^/?]+/[a-z]+/([^/?]+:\d+))(?:/(.*))?$`)
+	kubernetesPort = lazy.Regexp(`^(k8s://[^/?]+/[a-z]+/([^/?]+:\d+))(?:/(.*))?$`)
 	// unixSocket matches a socket followed by names. Both may contain slashes, so the extension separates them.
-	unixSocket = regexp.MustCompile(`^(unix:.*?\.sock(?:et)?)/(.*)$`)
+	unixSocket = lazy.Regexp(`^(unix:.*?\.sock(?:et)?)/(.*)$`)
 	// hostPortOrSocket is stricter than bareAddress, because many names of assignments end in a port.
-	hostPortOrSocket = regexp.MustCompile(`^(unix:.+|([\w.-]+|\[[\w:.%]+\]):\d{1,5})$`)
-	bareAddress      = regexp.MustCompile(`^(unix:.+|[^/\\]+:\d+)$`)
+	hostPortOrSocket = lazy.Regexp(`^(unix:.+|([\w.-]+|\[[\w:.%]+\]):\d{1,5})$`)
+	bareAddress      = lazy.Regexp(`^(unix:.+|[^/\\]+:\d+)$`)
 )
 
 // Parse parses SCHEME://ADDRESS[/NAME[,NAME...]], or an http or https URL of an admin interface or a REST server. It
@@ -52,7 +52,7 @@ func Parse(arg string) (Ref, bool) {
 	if isHTTP(arg) {
 		return Ref{Arg: arg, Scheme: Admin, Address: arg}, true
 	}
-	if m := kubernetesPort.FindStringSubmatch(arg); m != nil && controlplane.IsServer(m[2]) {
+	if m := kubernetesPort().FindStringSubmatch(arg); m != nil && controlplane.IsServer(m[2]) {
 		return Ref{Arg: arg, Scheme: XDS, Address: m[1], Names: SplitNames(m[3])}, true
 	}
 	if IsKubernetes(arg) {
@@ -67,7 +67,7 @@ func Parse(arg string) (Ref, bool) {
 			return Ref{Arg: arg, Scheme: scheme, Address: rest}, true
 		}
 		address, names := cutNames(rest)
-		if m := kubectlProxy.FindStringSubmatch(rest); m != nil && scheme == Admin {
+		if m := kubectlProxy().FindStringSubmatch(rest); m != nil && scheme == Admin {
 			address, names = "http://"+m[1], m[2]
 		}
 		return Ref{Arg: arg, Scheme: scheme, Address: address, Names: SplitNames(names)}, true
@@ -78,14 +78,14 @@ func Parse(arg string) (Ref, bool) {
 // ParseBare parses HOST:PORT[/NAME[,NAME...]], or unix:PATH likewise. The result has no scheme.
 func ParseBare(arg string) (Ref, bool) {
 	address, names := cutNames(arg)
-	return Ref{Arg: arg, Address: address, Names: SplitNames(names), Bare: true}, hostPortOrSocket.MatchString(address)
+	return Ref{Arg: arg, Address: address, Names: SplitNames(names), Bare: true}, hostPortOrSocket().MatchString(address)
 }
 
 // IsLoopback reports whether the address is HOST:PORT on this machine.
 func (r Ref) IsLoopback() bool { return isLoopback(r.Address) }
 
 func cutNames(s string) (address, names string) {
-	if m := unixSocket.FindStringSubmatch(s); m != nil {
+	if m := unixSocket().FindStringSubmatch(s); m != nil {
 		return m[1], m[2]
 	}
 	if strings.HasPrefix(s, "unix:") {
@@ -118,7 +118,7 @@ func IsKubernetes(arg string) bool { return strings.HasPrefix(arg, string(Kubern
 // IsBareAddress reports whether an argument is HOST:PORT or unix:PATH, perhaps followed by names, and is not the path of a file.
 func IsBareAddress(arg string) bool {
 	address, _ := cutNames(arg)
-	return bareAddress.MatchString(address) && !exists(address) && !exists(arg)
+	return bareAddress().MatchString(address) && !exists(address) && !exists(arg)
 }
 
 func exists(path string) bool {

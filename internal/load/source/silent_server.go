@@ -160,7 +160,7 @@ func (s *Server) unknownNameError(what string, f *Fetched, names []string) error
 	switch {
 	case !f.isNamed:
 		return hint.With(err, fmt.Sprintf("a cluster asks for %q; %s", name, f.Absent[name].Why.Fix))
-	case !s.IsGRPCNode && hostPortOrSocket.MatchString(name):
+	case !s.IsGRPCNode && hostPortOrSocket().MatchString(name):
 		return hint.With(err, append(s.addressAsNameHints(name), "if it is the target of a gRPC client, add --as grpc")...)
 	}
 	return hint.With(err, append(s.addressAsNameHints(name), f.targetHints(name)...)...)

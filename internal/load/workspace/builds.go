@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -338,9 +338,9 @@ type keyPlace struct {
 }
 
 var (
-	bootstrapKey  = regexp.MustCompile(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*:`)
-	serverKey     = regexp.MustCompile(`\b(ads|self|api_config_source|apiConfigSource)["']?\s*:`)
-	referencedKey = regexp.MustCompile(`\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
+	bootstrapKey  = lazy.Regexp(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*:`)
+	serverKey     = lazy.Regexp(`\b(ads|self|api_config_source|apiConfigSource)["']?\s*:`)
+	referencedKey = lazy.Regexp(`\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
 )
 
 func (b *builds) keyOf(key *kustomize.Key) *builtKey {
@@ -362,11 +362,11 @@ func (b *builds) keyOf(key *kustomize.Key) *builtKey {
 	}
 
 	k.isConfiguration = MentionsEnvoy(text) || skim.ContainsAny(text, "cluster_name", "clusterName")
-	k.isBootstrap = skim.ContainsAny(text, "ic_resources", "icResources") && bootstrapKey.Match(text)
+	k.isBootstrap = skim.ContainsAny(text, "ic_resources", "icResources") && bootstrapKey().Match(text)
 	k.isHosts = holdsOnlyAssignments(text)
-	k.asksServer = k.isConfiguration && serverKey.Match(text)
+	k.asksServer = k.isConfiguration && serverKey().Match(text)
 	if skim.MayReference(k.Name, text) {
-		for _, match := range referencedKey.FindAllSubmatch(text, -1) {
+		for _, match := range referencedKey().FindAllSubmatch(text, -1) {
 			k.references = append(k.references, path.Base(string(match[1])))
 		}
 	}

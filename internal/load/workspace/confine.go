@@ -3,9 +3,9 @@ package workspace
 import (
 	"context"
 	"errors"
-	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -42,12 +42,12 @@ func (w *Workspace) isInside(from, name string) bool {
 }
 
 // emptyResponse matches the files that give Envoy no resources.
-var emptyResponse = regexp.MustCompile(`^([-\s{}\[\],]|"?resources"?:|"?version_?[iI]nfo"?:\s*["']?[\w.-]*["']?)*$`)
+var emptyResponse = lazy.Regexp(`^([-\s{}\[\],]|"?resources"?:|"?version_?[iI]nfo"?:\s*["']?[\w.-]*["']?)*$`)
 
 // isEnvoyConfig reports whether a file is evidently Envoy configuration. It uses no settings, because those can come from
 // the repository.
 func isEnvoyConfig(tree input.Tree, name string, data []byte) bool {
-	if emptyResponse.Match(data) {
+	if emptyResponse().Match(data) {
 		return true
 	}
 	// The files of /proc have no size, and their content, such as the environment, can be made to look like anything.

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -93,7 +93,7 @@ func (f *File) holdsResources() bool { return hasContent(f.File) && len(f.Embedd
 
 func (f *File) isLoaded() bool { return f.Referenced || f.isLoadedByNeighbour() }
 
-var commentSign = regexp.MustCompile(`(?m)^([ \t]*)#+ ?`)
+var commentSign = lazy.Regexp(`(?m)^([ \t]*)#+ ?`)
 
 // lossOf says what has become of a blank file. It returns "" for one with only a remark, which never held a resource.
 func (w *Workspace) lossOf(f *File) string {
@@ -103,7 +103,7 @@ func (w *Workspace) lossOf(f *File) string {
 		return ""
 	case !bytes.Contains(text, []byte("#")):
 		return "empty"
-	case hasContent(w.ParseVerbatim(f.Name, commentSign.ReplaceAll(text, []byte("$1")), false).File):
+	case hasContent(w.ParseVerbatim(f.Name, commentSign().ReplaceAll(text, []byte("$1")), false).File):
 		return "commented out"
 	}
 	return ""

@@ -1,9 +1,7 @@
 package workspace
 
 import (
-	"regexp"
-	"sync"
-
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -21,9 +19,7 @@ func isGenerator(name string) bool { return input.Match(generatorGlobs(), name) 
 
 // definesEnvoyKey matches a key that starts a line or a mapping and has a block for its value. A script that only queries a
 // config dump has the same words in other places.
-var definesEnvoyKey = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?m)(^[ \t-]*|['"{][ \t]*)\\?"?((static|dynamic)_resources|load_assignment|lb_endpoints|filter_chains|virtual_hosts)\\?"?((:| +=)[ \t]*([\[{]|\r?$|\\n)| +\{)`)
-})
+var definesEnvoyKey = lazy.Regexp(`(?m)(^[ \t-]*|['"{][ \t]*)\\?"?((static|dynamic)_resources|load_assignment|lb_endpoints|filter_chains|virtual_hosts)\\?"?((:| +=)[ \t]*([\[{]|\r?$|\\n)| +\{)`)
 
 // DefinesEnvoy reports whether a text in any language has a block of Envoy's configuration.
 func DefinesEnvoy(text []byte) bool { return definesEnvoyKey().Match(text) }

@@ -11,6 +11,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/launcher"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -67,9 +68,9 @@ func nodeFor(commands []launcher.Command, isConfig func(baseName string) bool) l
 
 var (
 	// launcherName matches the files that usually hold Envoy's command line.
-	launcherName = regexp.MustCompile(`(?i)dockerfile|makefile|\.sh$|(compose|deploy|daemonset|statefulset|pod|workload).*\.ya?ml$`)
+	launcherName = lazy.Regexp(`(?i)dockerfile|makefile|\.sh$|(compose|deploy|daemonset|statefulset|pod|workload).*\.ya?ml$`)
 	// manifestName matches the files that may hold the workload of a ConfigMap.
-	manifestName = regexp.MustCompile(`\.ya?ml$`)
+	manifestName = lazy.Regexp(`\.ya?ml$`)
 )
 
 // commandsNear returns the Envoy command lines in the directory of a file, and those up to two directories above it that lead
@@ -81,12 +82,12 @@ func (w *Workspace) commandsNear(file string, embedded bool) []launcher.Command 
 	file = AbsPath(file)
 	dir := filepath.Dir(file)
 	if embedded {
-		return w.commandsIn(dir, manifestName)
+		return w.commandsIn(dir, manifestName())
 	}
-	commands := slices.Clip(w.commandsIn(dir, launcherName))
+	commands := slices.Clip(w.commandsIn(dir, launcherName()))
 	for range 2 {
 		dir = filepath.Dir(dir)
-		for _, c := range w.commandsIn(dir, launcherName) {
+		for _, c := range w.commandsIn(dir, launcherName()) {
 			if filepath.Join(dir, c.Config) == file {
 				commands = append(commands, c)
 			}

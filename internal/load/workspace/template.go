@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
@@ -49,19 +48,13 @@ func (f *File) IsTemplate() bool { return f.template != nil }
 func (f *File) Variables() []string { return cmp.Or(f.template, &template{}).variables }
 
 var (
-	envoyKey = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`\b((static|dynamic)_?[rR]esources|load_?[aA]ssignment|lb_?[eE]ndpoints|eds_cluster_config|filter_?[cC]hains|virtual_hosts)\\?["']?:|type\.googleapis\.com/envoy\.`)
-	})
+	envoyKey = lazy.Regexp(`\b((static|dynamic)_?[rR]esources|load_?[aA]ssignment|lb_?[eE]ndpoints|eds_cluster_config|filter_?[cC]hains|virtual_hosts)\\?["']?:|type\.googleapis\.com/envoy\.`)
 	// documentStart matches the first key of a file that Envoy reads.
-	documentStart = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^(\s|#.*\n|---|\{)*"?(node|admin|(static_|dynamic_)?resources|version_info|cluster_name|name|apiVersion)"?:`)
-	})
+	documentStart = lazy.Regexp(`^(\s|#.*\n|---|\{)*"?(node|admin|(static_|dynamic_)?resources|version_info|cluster_name|name|apiVersion)"?:`)
 	// manifestKey matches the start of a Kubernetes object, in a text that need not parse.
-	manifestKey = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^[ {-]*"?apiVersion"?:`) })
+	manifestKey = lazy.Regexp(`(?m)^[ {-]*"?apiVersion"?:`)
 	// valuesFile matches the files whose strings Ansible or a Helm chart evaluates.
-	valuesFile = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(^|/)((defaults|vars|tasks)/[^/]+|(group|host)_vars/.+|[^/]*values[^/]*\.ya?ml)$`)
-	})
+	valuesFile = lazy.Regexp(`(^|/)((defaults|vars|tasks)/[^/]+|(group|host)_vars/.+|[^/]*values[^/]*\.ya?ml)$`)
 )
 
 // MentionsEnvoy reports whether a text has a key or a type of Envoy's configuration.

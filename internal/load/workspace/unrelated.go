@@ -3,11 +3,11 @@ package workspace
 import (
 	"bytes"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
@@ -63,7 +63,7 @@ func hasTextKeys(name string, head []byte) bool {
 }
 
 // letterEscape matches a backslash that may be part of a word: an escaped letter of YAML or JSON, or a line break before a letter.
-var letterEscape = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\\((x|u00|U000000)[4-7]|\r?\n[ \t]*\w)`) })
+var letterEscape = lazy.Regexp(`\\((x|u00|U000000)[4-7]|\r?\n[ \t]*\w)`)
 
 // hidesLetter reports whether an escape sequence, a colour code or curl's progress meter could hide a word from the scanner.
 func hidesLetter(text []byte) bool {

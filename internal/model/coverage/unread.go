@@ -1,9 +1,9 @@
 package coverage
 
 import (
-	"regexp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
@@ -17,7 +17,7 @@ type UnreadList struct {
 	Items []document.Node
 }
 
-var routingKey = regexp.MustCompile(`(?i)listener|route|virtual_?host`)
+var routingKey = lazy.Regexp(`(?i)listener|route|virtual_?host`)
 
 // UnreadLists returns those of a file in the format of a control plane or chart.
 func UnreadLists(f *eds.File) (lists []UnreadList) {
@@ -52,7 +52,7 @@ func UnreadLists(f *eds.File) (lists []UnreadList) {
 		}
 		for k := parent.First(); k.IsValid(); k = k.Next().Next() {
 			key, _ := envoyjson.KeyText(k)
-			if items := slices.DeleteFunc(envoyjson.Items(k.Next()), isRead); len(items) > 0 && routingKey.MatchString(key) {
+			if items := slices.DeleteFunc(envoyjson.Items(k.Next()), isRead); len(items) > 0 && routingKey().MatchString(key) {
 				lists = append(lists, UnreadList{key, items})
 			}
 		}

@@ -2,11 +2,11 @@ package deployment
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Inference names the files of a pair that no setting or reference confirms, as the project's settings would spell them. Cluster
@@ -34,16 +34,16 @@ func exclusionOf(file string) string {
 }
 
 var (
-	globSyntax = regexp.MustCompile(`[*?[\]{}\\]`)
-	plainPath  = regexp.MustCompile(`^[\w./][\w./-]*$`)
+	globSyntax = lazy.Regexp(`[*?[\]{}\\]`)
+	plainPath  = lazy.Regexp(`^[\w./][\w./-]*$`)
 )
 
 // globsOf returns the items of a YAML list that match exactly some files.
 func globsOf(files ...string) string {
 	return strings.Join(grouping.Map(files, func(file string) string {
-		if plainPath.MatchString(file) {
+		if plainPath().MatchString(file) {
 			return file
 		}
-		return strconv.Quote(globSyntax.ReplaceAllString(file, `\$0`))
+		return strconv.Quote(globSyntax().ReplaceAllString(file, `\$0`))
 	}), ", ")
 }

@@ -2,7 +2,6 @@ package fieldclass
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,6 +9,8 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // MayPreempt reports whether a filter of a connection manager may fetch a route's cluster on demand, or run code that answers in
@@ -32,9 +33,9 @@ func MayPreempt(m *hcmv3.HttpConnectionManager, routes *routev3.RouteConfigurati
 }
 
 var (
-	luaComment     = regexp.MustCompile(`(?m)^\s*--.*|--[^"'\n]*$`)
-	luaRespond     = regexp.MustCompile(`[:.]\s*respond\b|\[["']respond["']`)
-	luaHeaderWrite = regexp.MustCompile(`:\s*(?:add|replace|remove)\s*\(\s*["']([^"']+)`)
+	luaComment     = lazy.Regexp(`(?m)^\s*--.*|--[^"'\n]*$`)
+	luaRespond     = lazy.Regexp(`[:.]\s*respond\b|\[["']respond["']`)
+	luaHeaderWrite = lazy.Regexp(`:\s*(?:add|replace|remove)\s*\(\s*["']([^"']+)`)
 )
 
 // visibleLua returns the code in the settings of a filter, without its comments.
@@ -45,12 +46,12 @@ func visibleLua(settings []*anypb.Any) string {
 			code.WriteString(script.GetInlineString() + string(script.GetInlineBytes()) + "\n")
 		}
 	}
-	return luaComment.ReplaceAllString(code.String(), "")
+	return luaComment().ReplaceAllString(code.String(), "")
 }
 
 // mayLeaveRoute reports whether Lua calls respond, or writes a header that routes match, after which Envoy chooses the route again.
 func mayLeaveRoute(code string, routes *routev3.RouteConfiguration) bool {
-	if luaRespond.MatchString(code) {
+	if luaRespond().MatchString(code) {
 		return true
 	}
 
@@ -65,7 +66,7 @@ func mayLeaveRoute(code string, routes *routev3.RouteConfiguration) bool {
 	}
 
 	reroutes := func(write []string) bool { return isMatched[strings.ToLower(write[1])] }
-	return count > 1 && (strings.Contains(code, "clearRouteCache") || slices.ContainsFunc(luaHeaderWrite.FindAllStringSubmatch(code, -1), reroutes))
+	return count > 1 && (strings.Contains(code, "clearRouteCache") || slices.ContainsFunc(luaHeaderWrite().FindAllStringSubmatch(code, -1), reroutes))
 }
 
 // MayChooseTCPCluster reports whether a filter before a TCP proxy may send a connection to another cluster than the proxy names.

@@ -3,7 +3,6 @@ package fieldclass
 import (
 	"bytes"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // MayChooseSubset reports whether a filter of a listener or of its connection manager can give a request the envoy.lb metadata
@@ -40,7 +40,7 @@ func setsSubsetLabels(l *listenerv3.Listener) bool {
 }
 
 // opaqueFilter matches the filters that run native code or wrap other filters. Wasm cannot write dynamic metadata.
-var opaqueFilter = regexp.MustCompile(`golang|dynamic_modules|composite|filter_chain`)
+var opaqueFilter = lazy.Regexp(`golang|dynamic_modules|composite|filter_chain`)
 
 func maySetLabels(layer, name string, config *anypb.Any, routes *routev3.RouteConfiguration) bool {
 	kind, isKnown := strings.CutPrefix(FilterKind(name, config), "extensions.filters."+layer+".")
@@ -48,7 +48,7 @@ func maySetLabels(layer, name string, config *anypb.Any, routes *routev3.RouteCo
 	switch {
 	case Filter(name, config) != Shares:
 		return false
-	case !isKnown, opaqueFilter.MatchString(kind):
+	case !isKnown, opaqueFilter().MatchString(kind):
 		return true
 	case !canWriteAnyNamespace:
 		return false
@@ -89,7 +89,7 @@ func overridesOf(filter string, routes *routev3.RouteConfiguration) (overrides [
 }
 
 // loadsLua matches a call that loads more code, also through pcall.
-var loadsLua = regexp.MustCompile(`\b(require|dofile|loadfile|loadstring)\s*[("'\[,]|\bload\s*\(`)
+var loadsLua = lazy.Regexp(`\b(require|dofile|loadfile|loadstring)\s*[("'\[,]|\bload\s*\(`)
 
 // runsUnseenLua reports whether a Lua filter has code outside its settings. If no script defines a handler, a placeholder
 // probably stands for it.
@@ -100,7 +100,7 @@ func runsUnseenLua(settings []*anypb.Any) bool {
 			code := script.GetInlineString() + string(script.GetInlineBytes())
 			isElsewhere := script.GetFilename() != "" || script.GetEnvironmentVariable() != ""
 			hasPlaceholder := strings.Contains(code, "${")
-			if isElsewhere || hasPlaceholder || loadsLua.MatchString(code) {
+			if isElsewhere || hasPlaceholder || loadsLua().MatchString(code) {
 				return true
 			}
 			hasHandler = hasHandler || strings.Contains(code, "envoy_on_")

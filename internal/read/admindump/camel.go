@@ -3,24 +3,25 @@ package admindump
 import (
 	"bytes"
 	"encoding/json"
-	"regexp"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 var (
-	camelSection = regexp.MustCompile(`"(dynamic|static|endpoint)[A-Z]\w*"\s*:`)
-	upperCase    = regexp.MustCompile(`[A-Z]`)
+	camelSection = lazy.Regexp(`"(dynamic|static|endpoint)[A-Z]\w*"\s*:`)
+	upperCase    = lazy.Regexp(`[A-Z]`)
 )
 
 // withProtoNames respells a dump that a program has printed with camelCase field names. It returns other input unchanged.
 func withProtoNames(data []byte) []byte {
-	if bytes.Contains(data, []byte(`"last_updated"`)) || !camelSection.Match(data) {
+	if bytes.Contains(data, []byte(`"last_updated"`)) || !camelSection().Match(data) {
 		return data
 	}
 	return respelled(data)
 }
 
-func protoName(key string) string { return strings.ToLower(upperCase.ReplaceAllString(key, "_$0")) }
+func protoName(key string) string { return strings.ToLower(upperCase().ReplaceAllString(key, "_$0")) }
 
 func respelled(data []byte) []byte {
 	if !json.Valid(data) {

@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // ClusterSettings are the settings of a cluster that decide how its statistics are read.
@@ -35,7 +36,7 @@ type ClusterSettings struct {
 
 // ReadCluster reads a cluster of a config dump. It leaves out what has the wrong type.
 func ReadCluster(data json.RawMessage) *ClusterSettings {
-	if !bytes.Contains(data, []byte(`"eds_cluster_config"`)) && camelKey.Match(data) {
+	if !bytes.Contains(data, []byte(`"eds_cluster_config"`)) && camelKey().Match(data) {
 		data = respelled(data)
 	}
 	var c ClusterSettings
@@ -43,7 +44,7 @@ func ReadCluster(data json.RawMessage) *ClusterSettings {
 	return &c
 }
 
-var camelKey = regexp.MustCompile(`"[a-z]+[A-Z]\w*"\s*:`)
+var camelKey = lazy.Regexp(`"[a-z]+[A-Z]\w*"\s*:`)
 
 // cluster is what the pages together show of one cluster.
 type cluster struct {
@@ -158,8 +159,8 @@ func (in *inspection) addDumpedClusters() {
 }
 
 var (
-	assignmentName = regexp.MustCompile(`"cluster_?[nN]ame"\s*:\s*("(?:[^"\\]|\\.)*")`)
-	firstEndpoint  = regexp.MustCompile(`"lb_?[eE]ndpoints"\s*:\s*\[\s*\{`)
+	assignmentName = lazy.Regexp(`"cluster_?[nN]ame"\s*:\s*("(?:[^"\\]|\\.)*")`)
+	firstEndpoint  = lazy.Regexp(`"lb_?[eE]ndpoints"\s*:\s*\[\s*\{`)
 )
 
 // addDumpedHosts reads only the start of each assignment, since together they are most of a dump.
@@ -167,8 +168,8 @@ func (in *inspection) addDumpedHosts() {
 	byService := map[string]hostCount{}
 	for _, e := range in.dump.Endpoints {
 		var name string
-		if m := assignmentName.FindSubmatch(e.Assignment); m != nil && json.Unmarshal(m[1], &name) == nil {
-			byService[name] = countHosts(firstEndpoint.Match(e.Assignment))
+		if m := assignmentName().FindSubmatch(e.Assignment); m != nil && json.Unmarshal(m[1], &name) == nil {
+			byService[name] = countHosts(firstEndpoint().Match(e.Assignment))
 			in.recordedRejection(clusterNamed(name), "dynamic_endpoint_configs", e.ErrorState, true)
 		}
 	}

@@ -3,11 +3,11 @@ package admindump
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/delivery"
 )
 
@@ -111,12 +111,12 @@ func (e ClientEntry) fact(isServing bool) *Fact {
 }
 
 // quotedResource is quotedMessage for gRPC, whose errors also have braces around a locality, as in {region="r", zone="a"}.
-var quotedResource = regexp.MustCompile(`\n|\S*(goo\.gle/debug|\[type\.googleapis\.com/|\w:\{|&\{|\{[ "]|\w: ")`)
+var quotedResource = lazy.Regexp(`\n|\S*(goo\.gle/debug|\[type\.googleapis\.com/|\w:\{|&\{|\{[ "]|\w: ")`)
 
 // clientReason is Reason for gRPC, which quotes the configuration first and says afterwards what is wrong with it.
 func clientReason(details string) string {
 	details = strings.TrimSpace(details)
-	quotation := quotedResource.FindStringIndex(details)
+	quotation := quotedResource().FindStringIndex(details)
 	if quotation == nil {
 		return shortLine(details)
 	}

@@ -3,9 +3,10 @@ package admindump
 import (
 	"math/bits"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Page is a kind of admin page.
@@ -30,8 +31,8 @@ type SavedPage struct {
 }
 
 var (
-	pageWord      = regexp.MustCompile(`(?:config[_-]?)?(dump)|(clusters)|(stats|metrics)`)
-	pageExtension = regexp.MustCompile(`(\.json|\.txt|\.prom)?(\.gz)?$`)
+	pageWord      = lazy.Regexp(`(?:config[_-]?)?(dump)|(clusters)|(stats|metrics)`)
+	pageExtension = lazy.Regexp(`(\.json|\.txt|\.prom)?(\.gz)?$`)
 )
 
 // proxyKey is a path without the name of the page and the extension.
@@ -49,9 +50,9 @@ func readings(path string) []reading {
 		return nil // most files of a repository, which the regular expressions would slow down
 	}
 
-	base = base[:pageExtension.FindStringIndex(base)[0]]
+	base = base[:pageExtension().FindStringIndex(base)[0]]
 	var found []reading
-	for _, m := range pageWord.FindAllStringSubmatchIndex(base, -1) {
+	for _, m := range pageWord().FindAllStringSubmatchIndex(base, -1) {
 		after := base[m[1]:]
 		endsWord := after == "" || strings.ContainsAny(after[:1], "._-")
 		if !endsWord {

@@ -1,9 +1,10 @@
 package admindump
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // The rules about the state of a running proxy and about the limits of its pages. They are also the codes of notes.
@@ -50,7 +51,7 @@ const (
 )
 
 // quotedMessage matches the start of a message that Envoy prints as text protobuf or JSON.
-var quotedMessage = regexp.MustCompile(`\n|goo\.gle/debug|\[type\.googleapis\.com/|[\w:] \{|\w:\{|\w+: "`)
+var quotedMessage = lazy.Regexp(`\n|goo\.gle/debug|\[type\.googleapis\.com/|[\w:] \{|\w:\{|\w+: "`)
 
 // Reason returns the details of an error_state as one line, without the configuration that Envoy quotes in them. Envoy does
 // not redact that, so it can hold private keys.
@@ -61,7 +62,7 @@ func Reason(details string) string {
 		if cut {
 			details += ")"
 		}
-	} else if m := quotedMessage.FindStringIndex(details); m != nil && strings.TrimSpace(details[m[0]:]) != "" {
+	} else if m := quotedMessage().FindStringIndex(details); m != nil && strings.TrimSpace(details[m[0]:]) != "" {
 		details = details[:strings.LastIndexAny(details[:m[0]+1], " \n")+1] + "..."
 	}
 	return shortLine(details)

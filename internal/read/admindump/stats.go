@@ -3,10 +3,11 @@ package admindump
 import (
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 const (
@@ -116,7 +117,7 @@ func (s Stats) Names(kind ScopeKind) []string { return slices.Sorted(maps.Keys(s
 
 var (
 	sanitizer     = strings.NewReplacer("://", "_", ":/", "_", ":", "_")
-	notPrometheus = regexp.MustCompile(`[^a-zA-Z0-9_]`)
+	notPrometheus = lazy.Regexp(`[^a-zA-Z0-9_]`)
 )
 
 // Cluster returns the statistics of the cluster with this alt_stat_name or, without one, this name.
@@ -131,11 +132,11 @@ func (s Stats) ScopeName(kind ScopeKind, name string) string {
 	}
 	// Envoy's default Prometheus label ends at the first dot. What no label takes becomes part of the metric's name.
 	if label, rest, ok := strings.Cut(name, "."); ok {
-		if spelled := label + "." + notPrometheus.ReplaceAllString(rest, "_"); scopes[spelled] != nil {
+		if spelled := label + "." + notPrometheus().ReplaceAllString(rest, "_"); scopes[spelled] != nil {
 			return spelled
 		}
 	}
-	if spelled := "." + notPrometheus.ReplaceAllString(name, "_"); scopes[spelled] != nil {
+	if spelled := "." + notPrometheus().ReplaceAllString(name, "_"); scopes[spelled] != nil {
 		return spelled
 	}
 	return name
@@ -144,7 +145,7 @@ func (s Stats) ScopeName(kind ScopeKind, name string) string {
 // trimScopeName removes the dots that Envoy drops, and the delimiter that Istio appends but leaves out of labels.
 func trimScopeName(name string) string { return strings.TrimSuffix(strings.Trim(name, "."), ";") }
 
-var statsStart = regexp.MustCompile(`^\s*(\{\s*"stats"\s*:|# (TYPE|HELP) |envoy_\w+[{ ]|[a-z_]+\.\S+: (\d+|"[^"\n]*")[ \t\r]*(\n|$))`)
+var statsStart = lazy.Regexp(`^\s*(\{\s*"stats"\s*:|# (TYPE|HELP) |envoy_\w+[{ ]|[a-z_]+\.\S+: (\d+|"[^"\n]*")[ \t\r]*(\n|$))`)
 
 // IsStats reports whether data begins like a /stats page in any format.
-func IsStats(data []byte) bool { return statsStart.Match(data[:min(len(data), 4096)]) }
+func IsStats(data []byte) bool { return statsStart().Match(data[:min(len(data), 4096)]) }

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // ParseStats reads the text, JSON or Prometheus form of /stats. It skips what it does not understand. more names further
@@ -170,8 +172,8 @@ func (p *statsParser) addDotted(name, value string) {
 	}
 }
 
-func labelPattern(names string) *regexp.Regexp {
-	return regexp.MustCompile(`[{,](?:` + names + `)="([^"]*)"`)
+func labelPattern(names string) func() *regexp.Regexp {
+	return lazy.Regexp(`[{,](?:` + names + `)="([^"]*)"`)
 }
 
 func labelOf(pattern *regexp.Regexp, name string) string {
@@ -194,7 +196,7 @@ var (
 var prometheusScopes = []struct {
 	prefix string
 	kind   ScopeKind
-	label  *regexp.Regexp // nil if any label is one that the user has added to every metric
+	label  func() *regexp.Regexp // nil if any label is one that the user has added to every metric
 }{
 	{"cluster_manager_cds", CDSScope, nil}, {"listener_manager_lds", LDSScope, nil}, {"cluster", ClusterScope, resourceLabel},
 	{"http_rds", RouteScope, resourceLabel}, {"http_scoped_rds", RouteScope, resourceLabel}, {"sds", SecretScope, resourceLabel},
@@ -207,7 +209,7 @@ func withStatus(metric, name string) string {
 	if !strings.HasSuffix(base, "stream_rq") {
 		return metric
 	}
-	status := labelOf(statusLabel, name)
+	status := labelOf(statusLabel(), name)
 	if len(status) == 1 {
 		status += "xx"
 	}
@@ -224,18 +226,18 @@ func (p *statsParser) addPrometheus(name, value string) {
 		if rest, ok := strings.CutPrefix(scope+"_", known.prefix+"_"); ok {
 			label := ""
 			if known.label != nil {
-				label = trimScopeName(labelOf(known.label, name))
+				label = trimScopeName(labelOf(known.label(), name))
 			}
 			p.add(known.kind, strings.TrimSuffix(label+"."+strings.TrimSuffix(rest, "_"), "."), stat, name, value)
 			return
 		}
 	}
-	switch manager := labelOf(managerLabel, name); {
+	switch manager := labelOf(managerLabel(), name); {
 	case scope == "" && slices.Contains(statNames, stat):
 		p.add(GlobalScope, "", stat, name, value)
 	case manager != "": // the labels of an RBAC filter take "http" out of the metric
 		p.add(ManagerScope, trimScopeName(manager), stat, name, value)
 	default:
-		p.add(OtherScope, strings.Trim(scope+"."+labelOf(filterLabel, name), "."), stat, name, value)
+		p.add(OtherScope, strings.Trim(scope+"."+labelOf(filterLabel(), name), "."), stat, name, value)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"google.golang.org/genproto/googleapis/rpc/code"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // MeshScope holds the series of istio_requests_total. A scope is named after the destination service, or is MeshInbound for the
@@ -47,8 +49,8 @@ func TrafficPage(names []string) string {
 
 var (
 	// A cluster counts its responses again by their origin and zone, and a listener its connections by thread.
-	clusterPart  = regexp.MustCompile(`[._](internal|external|canary|retry|zone([._].*)?)$`)
-	listenerPart = regexp.MustCompile(`(^|\.)(worker(_\d+)?|main_thread|admin([._].*)?)$`)
+	clusterPart  = lazy.Regexp(`[._](internal|external|canary|retry|zone([._].*)?)$`)
+	listenerPart = lazy.Regexp(`(^|\.)(worker(_\d+)?|main_thread|admin([._].*)?)$`)
 )
 
 // ParseTraffic is ParseStats for the named counters of requests and connections, and for those of statuses and of Istio.
@@ -57,7 +59,7 @@ func ParseTraffic(data []byte, names []string) Stats {
 	for name, value := range statLines(data) {
 		switch {
 		case strings.Contains(name, meshRequests):
-			p.addMeshSeries(MeshScope, labelOf(meshStatus, name), name, value)
+			p.addMeshSeries(MeshScope, labelOf(meshStatus(), name), name, value)
 		case strings.Contains(name, meshConnections):
 			p.addMeshSeries(MeshTCPScope, "0", name, value)
 		case strings.Contains(name, expirationTime):
@@ -67,28 +69,28 @@ func ParseTraffic(data []byte, names []string) Stats {
 		}
 	}
 	maps.DeleteFunc(p.Stats[ClusterScope], func(name string, scope Scope) bool {
-		return scope[membershipTotal].Name == "" && clusterPart.MatchString(name)
+		return scope[membershipTotal].Name == "" && clusterPart().MatchString(name)
 	})
-	maps.DeleteFunc(p.Stats[ListenerScope], func(name string, _ Scope) bool { return listenerPart.MatchString(name) })
+	maps.DeleteFunc(p.Stats[ListenerScope], func(name string, _ Scope) bool { return listenerPart().MatchString(name) })
 	return p.Stats
 }
 
 var (
-	dottedCertificate = regexp.MustCompile(`^listener\.(.+?)\.ssl\.certificate\.(.+)\.` + expirationTime + `$`)
+	dottedCertificate = lazy.Regexp(`^listener\.(.+?)\.ssl\.certificate\.(.+)\.` + expirationTime + `$`)
 	certificateLabel  = labelPattern(`envoy_tls_certificate`)
 )
 
 func (s Stats) addCertificate(name, value string) {
-	if m := dottedCertificate.FindStringSubmatch(name); m != nil {
+	if m := dottedCertificate().FindStringSubmatch(name); m != nil {
 		s.add(CertificateScope, m[1], m[2], name, value)
-	} else if listener := labelOf(listenerLabel, name); listener != "" {
-		s.add(CertificateScope, listener, labelOf(certificateLabel, name), name, value)
+	} else if listener := labelOf(listenerLabel(), name); listener != "" {
+		s.add(CertificateScope, listener, labelOf(certificateLabel(), name), name, value)
 	}
 }
 
 // meshLabel matches a label as Prometheus shows it, and in the two forms that versions of Istio give it in the name of a statistic.
-func meshLabel(name, value string) *regexp.Regexp {
-	return regexp.MustCompile(`(?:^|[.;,{])` + name + `(?:=\.=|="|\.)` + value)
+func meshLabel(name, value string) func() *regexp.Regexp {
+	return lazy.Regexp(`(?:^|[.;,{])` + name + `(?:=\.=|="|\.)` + value)
 }
 
 var (
@@ -103,11 +105,11 @@ func (s Stats) addMeshSeries(kind ScopeKind, status, name, value string) {
 	if status == "" {
 		return
 	}
-	service := cmp.Or(labelOf(meshService, name), "unknown")
-	if labelOf(meshReporter, name) == "destination" {
+	service := cmp.Or(labelOf(meshService(), name), "unknown")
+	if labelOf(meshReporter(), name) == "destination" {
 		service = MeshInbound
 	}
-	outcome := []string{status, cmp.Or(labelOf(meshGRPC, name), "0"), cmp.Or(labelOf(meshFlags, name), "-")}
+	outcome := []string{status, cmp.Or(labelOf(meshGRPC(), name), "0"), cmp.Or(labelOf(meshFlags(), name), "-")}
 	s.add(kind, service, strings.Join(outcome, " "), name, value)
 }
 

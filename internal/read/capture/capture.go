@@ -7,10 +7,9 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
-	"regexp"
-	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 )
@@ -129,4 +128,4 @@ func insideFences(text []byte) []byte {
 	return out
 }
 
-var yamlKey = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(- )?["']?[\w@-]+["']?:\s`) })
+var yamlKey = lazy.Regexp(`^(- )?["']?[\w@-]+["']?:\s`)

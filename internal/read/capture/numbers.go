@@ -2,15 +2,13 @@ package capture
 
 import (
 	"bytes"
-	"regexp"
 	"strconv"
-	"sync"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // numberedLine matches the prefix that grep -n, grep -Hn or cat -n gives a line. grep puts "-" after a line of context.
-var numberedLine = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(?:([^\s:|]+):)?? *(\d+)([-:\t])`)
-})
+var numberedLine = lazy.Regexp(`^(?:([^\s:|]+):)?? *(\d+)([-:\t])`)
 
 // withoutLineNumbers removes the prefixes if every line has one and the numbers increase within each file.
 func withoutLineNumbers(text []byte) []byte {

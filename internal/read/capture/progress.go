@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"regexp"
 	"sync"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // progressRow matches one update of curl's progress meter. The last column has a fixed width, because the response can
@@ -36,9 +38,7 @@ func withoutProgress(text []byte) []byte {
 }
 
 // lateMessage matches what curl -v prints once the response has begun.
-var lateMessage = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(\* (Closing connection|shutting down connection|Connection #\d+ to host )[^\n]*|[{}] \[\d+ bytes data\]\r?)\n`)
-})
+var lateMessage = lazy.Regexp(`(\* (Closing connection|shutting down connection|Connection #\d+ to host )[^\n]*|[{}] \[\d+ bytes data\]\r?)\n`)
 
 // withoutLateMessages removes the messages of curl -v that can be inside the response.
 func withoutLateMessages(text []byte) []byte {

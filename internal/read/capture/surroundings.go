@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // maxSurroundings bounds the text that is examined before and after the output.
@@ -42,11 +44,11 @@ var lineKinds = sync.OnceValue(func() []lineKind {
 })
 
 var (
-	headerLine = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\w-]+: `) })
+	headerLine = lazy.Regexp(`^[\w-]+: `)
 	// rootPrompt is also a YAML comment, so it counts only above JSON.
-	rootPrompt = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^# ` + commands + `.*\n\s*[{\[]\s*["{]`) })
+	rootPrompt = lazy.Regexp(`^# ` + commands + `.*\n\s*[{\[]\s*["{]`)
 	// afterJSON matches what follows a response that has no final line break.
-	afterJSON = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^([}\]])(.+)`) })
+	afterJSON = lazy.Regexp(`^([}\]])(.+)`)
 )
 
 func kindOf(line []byte) string {

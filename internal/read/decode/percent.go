@@ -2,18 +2,19 @@ package decode
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
-var percentText = regexp.MustCompile(`^(0|[1-9]\d{0,2})(?:\.(\d{0,4}?)0*)? ?%?$`)
+var percentText = lazy.Regexp(`^(0|[1-9]\d{0,2})(?:\.(\d{0,4}?)0*)? ?%?$`)
 
 // ParsePercent converts a plain percentage such as 60, 12.5 or 5% exactly. It returns nil for any other text.
 func ParsePercent(text string) *typev3.FractionalPercent {
-	m := percentText.FindStringSubmatch(text)
+	m := percentText().FindStringSubmatch(text)
 	if m == nil {
 		return nil
 	}

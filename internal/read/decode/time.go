@@ -2,7 +2,6 @@ package decode
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	_ "google.golang.org/protobuf/types/known/fieldmaskpb" // so that an Any with one can be read
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
 )
 
@@ -30,15 +30,15 @@ func (d *Decoder) timestamp(v envoyjson.Value, md protoreflect.MessageDescriptor
 
 // These patterns match any text. They only split it into parts, so that the first bad part can be named as Envoy does.
 var (
-	durationParts  = regexp.MustCompile(`(?s)^([-\d]*)(\.\d*)?(.*)`)
-	timestampParts = regexp.MustCompile(`(?s)^(\d{0,4}-)?(\d{0,2}-)?(\d{0,2}T)?(\d{0,2}:)?(\d{0,2}:)?(\d*)(\.\d*)?(.*)`)
+	durationParts  = lazy.Regexp(`(?s)^([-\d]*)(\.\d*)?(.*)`)
+	timestampParts = lazy.Regexp(`(?s)^(\d{0,4}-)?(\d{0,2}-)?(\d{0,2}T)?(\d{0,2}:)?(\d{0,2}:)?(\d*)(\.\d*)?(.*)`)
 )
 
-var zoneOffset = regexp.MustCompile(`^[+-](\d{0,2}):(\d{0,3}$|\d{0,2}\D)`)
+var zoneOffset = lazy.Regexp(`^[+-](\d{0,2}):(\d{0,3}$|\d{0,2}\D)`)
 
 // parseDuration returns a duration, or the end of Envoy's error.
 func parseDuration(s string) (secs int64, nanos int32, cause string) {
-	parts := durationParts.FindStringSubmatch(s)
+	parts := durationParts().FindStringSubmatch(s)
 	whole, fraction, unit := parts[1], parts[2], parts[3]
 	secs, err := strconv.ParseInt(whole, 10, 64)
 	nanos, ok := nanoseconds(fraction)
@@ -66,11 +66,11 @@ func parseTimestamp(s string) (secs int64, nanos int32, cause string) {
 		return 0, 0, "timestamp string too short"
 	}
 
-	parts := timestampParts.FindStringSubmatch(s)[1:]
+	parts := timestampParts().FindStringSubmatch(s)[1:]
 	seconds, fraction, zone := parts[5], parts[6], parts[7]
 	n := func(i int) int { return leadingInt(parts[i]) }
 	nanos, nanosOK := nanoseconds(fraction)
-	offset := zoneOffset.FindStringSubmatch(zone)
+	offset := zoneOffset().FindStringSubmatch(zone)
 	hasExtraDigit := len(seconds) == 3 && fraction+zone != ""
 
 	for _, defect := range []struct {
@@ -116,7 +116,7 @@ func nanoseconds(fraction string) (nanos int32, ok bool) {
 	return int32(leadingInt(padded[:9])), fraction != "." && len(fraction) <= len(".123456789")
 }
 
-var capital = regexp.MustCompile(`[A-Z]`)
+var capital = lazy.Regexp(`[A-Z]`)
 
 // fieldMask reads names of fields in lowerCamelCase with commas between them.
 func (d *Decoder) fieldMask(v envoyjson.Value, md protoreflect.MessageDescriptor) {
@@ -124,7 +124,7 @@ func (d *Decoder) fieldMask(v envoyjson.Value, md protoreflect.MessageDescriptor
 	if !ok || s == "" {
 		return
 	}
-	snake := capital.ReplaceAllStringFunc(s, func(c string) string { return "_" + strings.ToLower(c) })
+	snake := capital().ReplaceAllStringFunc(s, func(c string) string { return "_" + strings.ToLower(c) })
 	for path := range strings.SplitSeq(snake, ",") {
 		d.out = protowire.AppendTag(d.out, md.Fields().ByNumber(1).Number(), protowire.BytesType)
 		d.out = protowire.AppendString(d.out, path)

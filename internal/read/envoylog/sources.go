@@ -2,13 +2,13 @@ package envoylog
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // source is the lines of one pod or container in a log that may merge several. What one logs never ends an event of another.
@@ -94,10 +94,8 @@ func (r *reader) conclude() {
 }
 
 // labels match what docker compose, kubectl logs --prefix, journalctl, stern and tail put before a line or a file.
-var labels = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(?:([\w.-]+) +\|(?: |$)|\[pod/(\S+)\] |(?:\w{3} [ \d]\d [\d:]{8}|\d{4}-\S+) ([\w.-]+ [\w.@-]+)(?:\[\d+\])?: |` +
-		`((?:[a-z][a-z\d-]* )?[a-z][a-z\d.]*-[a-z\d.-]+ [a-z][a-z\d-]*) (?:\[2\d{3}-|\{"|2\d{3}-)|==> (.+) <==$)`)
-})
+var labels = lazy.Regexp(`^(?:([\w.-]+) +\|(?: |$)|\[pod/(\S+)\] |(?:\w{3} [ \d]\d [\d:]{8}|\d{4}-\S+) ([\w.-]+ [\w.@-]+)(?:\[\d+\])?: |` +
+	`((?:[a-z][a-z\d-]* )?[a-z][a-z\d.]*-[a-z\d.-]+ [a-z][a-z\d-]*) (?:\[2\d{3}-|\{"|2\d{3}-)|==> (.+) <==$)`)
 
 // labelOf returns the name of the source in the prefix of a line, or "".
 func labelOf(line string) string {

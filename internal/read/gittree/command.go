@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // runner starts git in a directory.
@@ -78,7 +78,7 @@ func (r runner) feed(ctx context.Context, stdin string, args ...string) (string,
 	out, err := cmd.Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
 		err = &gitError{args[0], exit.Stderr, exit}
-		if command := safeDirectory.Find(exit.Stderr); command != nil {
+		if command := safeDirectory().Find(exit.Stderr); command != nil {
 			err = hint.With(err, "if you trust this checkout, run: "+string(command))
 		}
 	}
@@ -86,7 +86,7 @@ func (r runner) feed(ctx context.Context, stdin string, args ...string) (string,
 }
 
 // safeDirectory matches the command that git suggests for a checkout of another user.
-var safeDirectory = regexp.MustCompile(`git config .*safe\.directory .*`)
+var safeDirectory = lazy.Regexp(`git config .*safe\.directory .*`)
 
 // gitError has the first line of what a failed command has said.
 type gitError struct {

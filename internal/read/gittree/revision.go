@@ -3,11 +3,11 @@ package gittree
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // commitOf returns the commit that a revision names.
@@ -65,14 +65,14 @@ func (t *Tree) howToDeepen(ctx context.Context, revision string) string {
 }
 
 var (
-	refName  = regexp.MustCompile(`^\w[\w./+-]*`) // without a suffix such as ~1
-	objectID = regexp.MustCompile(`^[[:xdigit:]]{7,}$`)
+	refName  = lazy.Regexp(`^\w[\w./+-]*`) // without a suffix such as ~1
+	objectID = lazy.Regexp(`^[[:xdigit:]]{7,}$`)
 )
 
 // fetchArguments returns the remote and the refspec that fetch a revision, each after a space. Without them, a single-branch
 // clone fetches only its own branch.
 func (t *Tree) fetchArguments(ctx context.Context, revision string) string {
-	name := strings.TrimPrefix(refName.FindString(revision), "refs/remotes/")
+	name := strings.TrimPrefix(refName().FindString(revision), "refs/remotes/")
 	list, _ := t.git(ctx, "remote") // it only selects the hint
 	remotes := strings.Fields(list)
 	remote, branch, _ := strings.Cut(name, "/")
@@ -81,7 +81,7 @@ func (t *Tree) fetchArguments(ctx context.Context, revision string) string {
 		return fmt.Sprintf(" %s %s:refs/remotes/%s", remote, branch, name)
 	case name == "" || name == "HEAD" || !slices.Contains(remotes, "origin"):
 		return ""
-	case objectID.MatchString(name):
+	case objectID().MatchString(name):
 		return ` origin "+refs/heads/*:refs/remotes/origin/*"`
 	}
 	return fmt.Sprintf(" origin %s:%[1]s", name)

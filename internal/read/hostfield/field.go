@@ -5,7 +5,6 @@ package hostfield
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -61,17 +61,17 @@ func (f Field) IsLabel() bool { return f.path == nil }
 func (f Field) IsInEndpoint() bool { return !f.IsLabel() && f.path[0].Name() == "endpoint" }
 
 var (
-	capital     = regexp.MustCompile(`([a-z\d])([A-Z])`)
-	labelPrefix = regexp.MustCompile(`^metadata\.(filter(_m|M)etadata(\.|$))?`)
-	typedPrefix = regexp.MustCompile(`^metadata\.typed(_filter_m|FilterM)etadata(\.|$)`)
-	placeName   = regexp.MustCompile(`^(priority|region|zone|sub_zone|locality(\..*)?)$`)
-	addressName = regexp.MustCompile(`^(endpoint|endpoint_name|port|port_value|address(\.socket_address(\.(address|port_value|named_port))?|\.pipe(\.path)?|\.envoy_internal_address.*)?)$`)
+	capital     = lazy.Regexp(`([a-z\d])([A-Z])`)
+	labelPrefix = lazy.Regexp(`^metadata\.(filter(_m|M)etadata(\.|$))?`)
+	typedPrefix = lazy.Regexp(`^metadata\.typed(_filter_m|FilterM)etadata(\.|$)`)
+	placeName   = lazy.Regexp(`^(priority|region|zone|sub_zone|locality(\..*)?)$`)
+	addressName = lazy.Regexp(`^(endpoint|endpoint_name|port|port_value|address(\.socket_address(\.(address|port_value|named_port))?|\.pipe(\.path)?|\.envoy_internal_address.*)?)$`)
 )
 
 // Parse finds a field by its short name or its path in the API. The error for a field that cannot be written says what to use
 // instead.
 func Parse(name string, owner Owner) (Field, error) {
-	if prefix := labelPrefix.FindString(name); prefix != "" && !typedPrefix.MatchString(name) {
+	if prefix := labelPrefix().FindString(name); prefix != "" && !typedPrefix().MatchString(name) {
 		label, err := parseLabel(name[len(prefix):])
 		return label.Field(), err
 	}
@@ -96,7 +96,7 @@ func Parse(name string, owner Owner) (Field, error) {
 
 // canonicalName is shortName for a name in any letter case.
 func canonicalName(name string, owner Owner) string {
-	return shortName(strings.ToLower(capital.ReplaceAllString(name, "${1}_$2")), owner)
+	return shortName(strings.ToLower(capital().ReplaceAllString(name, "${1}_$2")), owner)
 }
 
 func shortName(name string, owner Owner) string {
@@ -112,9 +112,9 @@ func shortName(name string, owner Owner) string {
 // checkOtherVerbs refuses the fields that identify a host or its group, because changing them takes more than one write.
 func checkOtherVerbs(name string) error {
 	switch {
-	case placeName.MatchString(name):
+	case placeName().MatchString(name):
 		return fmt.Errorf("cannot set %q; to change the locality or priority, use move", name)
-	case addressName.MatchString(name):
+	case addressName().MatchString(name):
 		return fmt.Errorf("cannot set %q; to change the address or port, use replace", name)
 	}
 	return nil

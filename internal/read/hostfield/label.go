@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"regexp"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -12,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // The namespaces of metadata that Envoy acts on.
@@ -30,14 +30,14 @@ func (l Label) Field() Field { return Field{Name: "metadata." + l.Namespace + ".
 func isUsualLabel(name string) bool { return name == "version" || name == "stage" || name == "canary" }
 
 // guessedPrefix matches what users put before an envoy.lb key in place of "metadata.envoy.lb.".
-var guessedPrefix = regexp.MustCompile(`^((metadata|filter_metadata|meta|envoy|envoy_lb|lb|labels?|tags?)\.)+`)
+var guessedPrefix = lazy.Regexp(`^((metadata|filter_metadata|meta|envoy|envoy_lb|lb|labels?|tags?)\.)+`)
 
 // IntendedLabel returns the label that a name which is no field probably stands for.
 func IntendedLabel(name string) Label {
 	if key, ok := strings.CutPrefix(name, TransportNamespace+"."); ok {
 		return Label{TransportNamespace, key}
 	}
-	return Label{SubsetNamespace, guessedPrefix.ReplaceAllString(name, "")}
+	return Label{SubsetNamespace, guessedPrefix().ReplaceAllString(name, "")}
 }
 
 // LabelHint says how to write a name that is no field as a label.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -87,11 +87,11 @@ func CheckDistinct(settings []Setting) error {
 }
 
 // keyInValue matches a KEY= within a value, but not the padding that ends base64.
-var keyInValue = regexp.MustCompile(`[,;\s]([A-Za-z_][\w./-]*)\s*:?=|([A-Za-z_][\w./-]*):?=[^=]`)
+var keyInValue = lazy.Regexp(`[,;\s]([A-Za-z_][\w./-]*)\s*:?=|([A-Za-z_][\w./-]*):?=[^=]`)
 
 // CheckSingle refuses a typed value of an envoy.lb label that seems to hold a second label.
 func (s Setting) CheckSingle() error {
-	found := keyInValue.FindStringSubmatch(s.Text)
+	found := keyInValue().FindStringSubmatch(s.Text)
 	if found == nil || s.Label.Namespace != SubsetNamespace || s.exact != nil {
 		return nil
 	}

@@ -60,7 +60,7 @@ func (all ShortLabels) ParseSettings(text string, owner Owner) (settings []Setti
 		}
 
 		_, err := Parse(name, owner)
-		isPlace := placeName.MatchString(canonicalName(name, owner)) // to be refused, instead of ending up in a label
+		isPlace := placeName().MatchString(canonicalName(name, owner)) // to be refused, instead of ending up in a label
 		return err == nil || isPlace || all.has(name)
 	}
 

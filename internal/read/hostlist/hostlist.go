@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"regexp"
 	"strings"
 	"unicode"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -133,7 +133,7 @@ func plainWords(line string) []string {
 func isBlank(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) }
 
 // hostName requires a domain, so that "null" and "None" are not taken for hosts.
-var hostName = regexp.MustCompile(`^([\w-]+\.)+[A-Za-z][\w-]*\.?(:\d+)?$`)
+var hostName = lazy.Regexp(`^([\w-]+\.)+[A-Za-z][\w-]*\.?(:\d+)?$`)
 
 // IsIP reports whether a word is an IP address, with or without a port.
 func IsIP(word string) bool {
@@ -144,7 +144,7 @@ func IsIP(word string) bool {
 	return err == nil
 }
 
-func isHost(word string) bool { return IsIP(word) || hostName.MatchString(word) }
+func isHost(word string) bool { return IsIP(word) || hostName().MatchString(word) }
 
 func withoutBrackets(address string) string {
 	if strings.HasPrefix(address, "[") && strings.HasSuffix(address, "]") {

@@ -1,11 +1,12 @@
 package hostlist
 
 import (
-	"regexp"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // RegionOfZone returns the longest region of the groups that a zone is named after, or "". peer is the locality whose region
@@ -45,13 +46,13 @@ func NamesOtherRegion(peers []*endpointv3.LocalityLbEndpoints, zone string) (isA
 }
 
 var (
-	words  = regexp.MustCompile(`[a-zA-Z]+(-[a-zA-Z]{2,})*`)
-	number = regexp.MustCompile(`\d+`)
+	words  = lazy.Regexp(`[a-zA-Z]+(-[a-zA-Z]{2,})*`)
+	number = lazy.Regexp(`\d+`)
 )
 
 // formOf returns a-0a for both us-east-1a and us-gov-west-1b.
 func formOf(zone string) string {
-	return number.ReplaceAllString(words.ReplaceAllString(zone, "a"), "0")
+	return number().ReplaceAllString(words().ReplaceAllString(zone, "a"), "0")
 }
 
 const digits = "0123456789"

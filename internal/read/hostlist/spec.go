@@ -2,15 +2,15 @@ package hostlist
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/hostfield"
 )
 
 // shortName matches a host name without a domain. A list cannot have one, because any word would pass for it.
-var shortName = regexp.MustCompile(`^\d*[A-Za-z][\w-]*$`)
+var shortName = lazy.Regexp(`^\d*[A-Za-z][\w-]*$`)
 
 // ParseSpec reads a host from a command line: an address, whose port is optional, followed by ",KEY=VALUE" pairs.
 func ParseSpec(spec string) (*Host, error) {
@@ -19,7 +19,7 @@ func ParseSpec(spec string) (*Host, error) {
 	}
 	terms := hostfield.SplitAll(spec)
 	parse := NewHost
-	if isHost(terms[0]) || shortName.MatchString(terms[0]) {
+	if isHost(terms[0]) || shortName().MatchString(terms[0]) {
 		parse = ParseHost
 	}
 	h, err := parse(terms[0])

@@ -2,11 +2,11 @@ package hostlist
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -19,19 +19,19 @@ var stateColumns = []string{
 }
 
 // stateName matches the folded names of the other columns that look as if they held a state.
-var stateName = regexp.MustCompile(`(state|status|health|phase)(\.?(name|code|checks?))?$|` +
+var stateName = lazy.Regexp(`(state|status|health|phase)(\.?(name|code|checks?))?$|` +
 	`deletiontimestamp$|^(current)?action$|^in(rotation|pool|lb|loadbalancer)$|` +
 	`^(is)?(power|readiness|condition|healthy|ready|alive|up|down|online|running|serving|inservice|active|enabled|disabled|drain(ing|ed)?|maintenance)$`)
 
 func isNamedLikeState(name string) bool {
-	return stateName.MatchString(strings.TrimSuffix(fold(name), "?"))
+	return stateName().MatchString(strings.TrimSuffix(fold(name), "?"))
 }
 
 // vagueStates may also describe a host's backup, monitoring or importance.
 var vagueStates = []string{"enabled", "disabled", "active", "inactive", "on", "off", "ok", "failed", "pending", "unknown", "warning", "critical"}
 
 // ordinaryWord matches the states that are also common as roles, names or results. They are states only among other states.
-var ordinaryWord = regexp.MustCompile(`^(standby|unused|unavailable|detached|error|completed|succeeded|left|staging|notapplicable|` +
+var ordinaryWord = lazy.Regexp(`^(standby|unused|unavailable|detached|error|completed|succeeded|left|staging|notapplicable|` +
 	`passed|apparmor|nodename|\d+/\d+)$`)
 
 // columnValues summarizes the cells of a column.
@@ -49,7 +49,7 @@ func (h *header) valuesOf(rows []row, column int) (v columnValues) {
 			v.distinct = append(v.distinct, cell)
 		}
 		switch {
-		case ordinaryWord.MatchString(fold(cell)):
+		case ordinaryWord().MatchString(fold(cell)):
 			ordinary++
 		case healthRank(cell) >= 0:
 			v.states++
@@ -76,7 +76,7 @@ func (h *header) clearNeutralStates(rows []row) {
 				continue
 			}
 			for _, r := range rows {
-				if slices.Contains(states, stateAffix.ReplaceAllString(fold(r.cell(i)), "")) {
+				if slices.Contains(states, stateAffix().ReplaceAllString(fold(r.cell(i)), "")) {
 					r.cells[i] = ""
 				}
 			}

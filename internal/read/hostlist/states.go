@@ -1,12 +1,13 @@
 package hostlist
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // vendorStates has the documented states of each kind of inventory, by rank.
@@ -79,18 +80,18 @@ var stateRanks = sync.OnceValue(func() map[string]int {
 
 var (
 	// stateAffix matches what vendors put around a state, as in "PowerState/running", "VM running" and "Pending:Wait".
-	stateAffix = regexp.MustCompile(`^(powerstate/|provisioningstate/|vm)|(:wait|:proceed|:retained|,schedulingdisabled|\(deallocated\))$`)
+	stateAffix = lazy.Regexp(`^(powerstate/|provisioningstate/|vm)|(:wait|:proceed|:retained|,schedulingdisabled|\(deallocated\))$`)
 	// passedOfAll matches kubectl's "1/2" ready containers and EC2's "1/2 checks passed".
-	passedOfAll = regexp.MustCompile(`^(\d+)/(\d+)(checkspassed)?$`)
+	passedOfAll = lazy.Regexp(`^(\d+)/(\d+)(checkspassed)?$`)
 )
 
 // healthRank returns the rank of a state, or -1. A known state that ends in a colon stands for all that begin with it.
 func healthRank(word string) int {
-	word = stateAffix.ReplaceAllString(fold(word), "")
+	word = stateAffix().ReplaceAllString(fold(word), "")
 	if rank, ok := stateRanks()[strings.SplitAfter(word, ":")[0]]; ok {
 		return rank
 	}
-	switch counts := passedOfAll.FindStringSubmatch(word); {
+	switch counts := passedOfAll().FindStringSubmatch(word); {
 	case counts == nil:
 		return -1
 	case counts[1] == counts[2]:

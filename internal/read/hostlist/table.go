@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 type row struct {
@@ -27,10 +27,10 @@ func (r row) cell(column int) string {
 }
 
 // formulaError matches what a spreadsheet shows for a formula that failed, at the start of a line or a cell.
-var formulaError = regexp.MustCompile(`(?m)^#(N/A|NAME\?|(REF|VALUE|NUM|NULL|DIV/0|SPILL|ERROR)!)`)
+var formulaError = lazy.Regexp(`(?m)^#(N/A|NAME\?|(REF|VALUE|NUM|NULL|DIV/0|SPILL|ERROR)!)`)
 
 func isFormulaError(cell string) bool {
-	return strings.HasPrefix(cell, "#") && formulaError.FindString(cell) == cell
+	return strings.HasPrefix(cell, "#") && formulaError().FindString(cell) == cell
 }
 
 // placeholders are what inventories show for the address or health of a machine that is not running.
@@ -84,7 +84,7 @@ func (h *header) addressIn(r row) string {
 
 func (h *header) splitRows(text string) ([]row, error) {
 	if strings.Contains(text, "#") {
-		text = formulaError.ReplaceAllString(text, " $0") // an indented line is not a comment
+		text = formulaError().ReplaceAllString(text, " $0") // an indented line is not a comment
 	}
 	var rows []row
 	for reader := newCSVReader(text, h.separator); ; {
@@ -104,7 +104,7 @@ func (h *header) splitRows(text string) ([]row, error) {
 				cells[i] = ""
 			}
 		}
-		isComment := len(cells) < len(h.cells) && formulaError.MatchString(cells[0])
+		isComment := len(cells) < len(h.cells) && formulaError().MatchString(cells[0])
 		if isComment || isEmptyRow(cells) || slices.Equal(cells, h.cells) { // concatenated files repeat the header
 			continue
 		}

@@ -6,13 +6,12 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"sync"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 )
 
@@ -48,10 +47,8 @@ func Parse(src []byte) (*Report, error) {
 	return nil, errors.New("not the output of Envoy's /clusters or of istioctl proxy-config endpoints")
 }
 
-var textStart = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[^\s"'{]([^\s"']|\w \w)*::(observability_name|eds_service_name|added_via_api|(default|high)_priority|outlier|` +
-		`(cx|rq)_[a-z_]+|hostname|health_flags|weight|region|(sub_)?zone|canary|priority|(local_origin_)?success_rate)::`)
-})
+var textStart = lazy.Regexp(`^[^\s"'{]([^\s"']|\w \w)*::(observability_name|eds_service_name|added_via_api|(default|high)_priority|outlier|` +
+	`(cx|rq)_[a-z_]+|hostname|health_flags|weight|region|(sub_)?zone|canary|priority|(local_origin_)?success_rate)::`)
 
 // IsText reports whether src starts like the text form of /clusters or like istioctl's table.
 func IsText(src []byte) bool {

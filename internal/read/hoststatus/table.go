@@ -2,18 +2,16 @@ package hoststatus
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
-	"sync"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // tableStart matches the header of istioctl's table, or a row whose header was removed by grep.
-var tableStart = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(ENDPOINT\W+STATUS\W+OUTLIER\WCHECK\W+CLUSTER.*|\S+:\S+\s+[A-Z]+\s+(OK|FAILED)\s+\S+)$`)
-})
+var tableStart = lazy.Regexp(`^(ENDPOINT\W+STATUS\W+OUTLIER\WCHECK\W+CLUSTER.*|\S+:\S+\s+[A-Z]+\s+(OK|FAILED)\s+\S+)$`)
 
 // parseTable reads the table printed by "istioctl proxy-config endpoints".
 func parseTable(src []byte) (*Report, error) {

@@ -3,23 +3,19 @@ package hoststatus
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Cluster names, addresses and values may all contain the separator "::", so a line cannot simply be split at it.
 var (
-	clusterLine = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^(.+?)::(observability_name|eds_service_name|added_via_api|version_info|default_priority|high_priority|outlier)::(.*)$`)
-	})
-	hostLine = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^((.+?)::(\[.+?\]:\d+|\d+\.[\d.]+:\d+|envoy://.+?|[/@].*?|[^:]+)::)([a-z]+_\w+|hostname|weight|region|zone|canary|priority)::(.*)$`)
-	})
+	clusterLine = lazy.Regexp(`^(.+?)::(observability_name|eds_service_name|added_via_api|version_info|default_priority|high_priority|outlier)::(.*)$`)
+	hostLine    = lazy.Regexp(`^((.+?)::(\[.+?\]:\d+|\d+\.[\d.]+:\d+|envoy://.+?|[/@].*?|[^:]+)::)([a-z]+_\w+|hostname|weight|region|zone|canary|priority)::(.*)$`)
 )
 
 // textParser reads the text form of /clusters. The lines may be filtered or sorted.

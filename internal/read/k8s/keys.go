@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"io/fs"
-	"regexp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -47,14 +47,14 @@ func Keys(docs ...*document.Document) (keys []Key) {
 	return keys
 }
 
-var bootstrapSection = regexp.MustCompile(`(?m)^[^#\n]*(static|dynamic)(_r|R)esources`)
+var bootstrapSection = lazy.Regexp(`(?m)^[^#\n]*(static|dynamic)(_r|R)esources`)
 
 // SharedKeys returns the keys that a path in another object can mean. An object with a bootstrap keeps its keys to that proxy.
 func SharedKeys(docs ...*document.Document) (keys []Key) {
 	isBootstrap := func(f Field) bool {
 		text := f.Value.TextBytes()
 		mayHaveSection := bytes.Contains(text, []byte("ic_resources")) || bytes.Contains(text, []byte("icResources"))
-		return mayHaveSection && bootstrapSection.Match(text)
+		return mayHaveSection && bootstrapSection().Match(text)
 	}
 
 	for _, o := range Objects(docs...) {

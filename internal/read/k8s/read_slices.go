@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 )
@@ -23,13 +23,13 @@ type Slice struct {
 	truncated bool // that object lacks some addresses
 }
 
-var endpointsKind = regexp.MustCompile(`kind["']?\s*:\s*["']?Endpoints`)
+var endpointsKind = lazy.Regexp(`kind["']?\s*:\s*["']?Endpoints`)
 
 // MentionsSlices reports whether data may hold objects for ReadSlices. It keeps that function's errors away from files in
 // other formats.
 func MentionsSlices(data []byte) bool {
 	data = document.ToUTF8(data)
-	return bytes.Contains(data, []byte("EndpointSlice")) || endpointsKind.Match(data)
+	return bytes.Contains(data, []byte("EndpointSlice")) || endpointsKind().Match(data)
 }
 
 // ReadSlices returns the EndpointSlices in a file. Endpoints are converted to slices, and objects of other kinds are ignored.

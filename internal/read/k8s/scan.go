@@ -3,10 +3,10 @@ package k8s
 import (
 	"bytes"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 )
 
@@ -42,7 +42,7 @@ func Scan(data []byte, limits document.Limits) *Contents {
 	placeholders := bytes.Contains(data, []byte("{{"))
 	for _, doc := range docs {
 		if placeholders && hasPlaceholder(doc.Root) {
-			c.Template = c.Template || apiVersionKey.Match(data)
+			c.Template = c.Template || apiVersionKey().Match(data)
 			continue
 		}
 		for _, o := range Objects(doc) {
@@ -54,15 +54,15 @@ func Scan(data []byte, limits document.Limits) *Contents {
 		}
 	}
 
-	if syntax, ok := errors.AsType[*document.SyntaxError](err); ok && apiVersionKey.Match(data) {
-		c.Template = placeholders || variable.Match(lineAt(data, syntax.Span.Start.Line))
+	if syntax, ok := errors.AsType[*document.SyntaxError](err); ok && apiVersionKey().Match(data) {
+		c.Template = placeholders || variable().Match(lineAt(data, syntax.Span.Start.Line))
 		if !c.Template {
 			c.Invalid = syntax
 		}
 	}
 
 	if !c.Complete() {
-		for _, match := range kindKey.FindAllSubmatch(data, -1) {
+		for _, match := range kindKey().FindAllSubmatch(data, -1) {
 			c.kinds = append(c.kinds, string(match[1]))
 		}
 	} else if len(c.Objects) == 0 {
@@ -72,16 +72,16 @@ func Scan(data []byte, limits document.Limits) *Contents {
 }
 
 // HasVariable reports whether a text has a placeholder that is replaced before an object is applied.
-func HasVariable(text string) bool { return variable.MatchString(text) }
+func HasVariable(text string) bool { return variable().MatchString(text) }
 
 // variable matches what envsubst, Flux, Kustomize and Helm replace before an object is applied.
-var variable = regexp.MustCompile(`\$\{\w+[^}\s]*\}|\$\([\w.-]+\)|\$[A-Z][A-Z0-9_]+|\{\{`)
+var variable = lazy.Regexp(`\$\{\w+[^}\s]*\}|\$\([\w.-]+\)|\$[A-Z][A-Z0-9_]+|\{\{`)
 
 // apiVersionKey matches a text that is meant as a manifest, even if it cannot be parsed.
-var apiVersionKey = regexp.MustCompile(`(?m)^[\s{-]*"?apiVersion"?\s*:`)
+var apiVersionKey = lazy.Regexp(`(?m)^[\s{-]*"?apiVersion"?\s*:`)
 
 // kindKey matches the kind of an object in a text that cannot be parsed, or the start of a placeholder for it.
-var kindKey = regexp.MustCompile(`(?m)(?:^(?:- )?|[{,]\s*)"?kind"?:\s*["']?(\w+|\{\{)`)
+var kindKey = lazy.Regexp(`(?m)(?:^(?:- )?|[{,]\s*)"?kind"?:\s*["']?(\w+|\{\{)`)
 
 // lineAt returns a line by its number, which starts at 1.
 func lineAt(data []byte, number int) []byte {

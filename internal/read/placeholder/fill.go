@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"hash/crc32"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -91,10 +91,10 @@ func (m Mark) sample(n int) string {
 
 const wordSample = "placeholder"
 
-var wordSamples = regexp.MustCompile(wordSample + `\d+x`)
+var wordSamples = lazy.Regexp(wordSample + `\d+x`)
 
 // HasSample reports whether a text has the sample of a placeholder that stands for a word.
-func HasSample(text string) bool { return wordSamples.MatchString(text) }
+func HasSample(text string) bool { return wordSamples().MatchString(text) }
 
 // Filled is a text in which marks were replaced. Its lines have the same numbers as those of the source.
 type Filled struct {

@@ -2,11 +2,12 @@ package placeholder
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
-var durationKey = regexp.MustCompile(`(?i)(timeout|interval|duration|delay|window|ejection_?time|refresh_?rate|stale_?after)$`)
+var durationKey = lazy.Regexp(`(?i)(timeout|interval|duration|delay|window|ejection_?time|refresh_?rate|stale_?after)$`)
 
 // IsSetting reports whether a mark stands for a duration or for lb_policy.
 func (m Mark) IsSetting() bool { return m.settingSample() != "" }
@@ -16,7 +17,7 @@ func (m Mark) settingSample() string {
 	switch {
 	case m.Key == "lb_policy", m.Key == "lbPolicy":
 		return "ROUND_ROBIN"
-	case durationKey.MatchString(m.Key) && !strings.HasPrefix(m.Key, "keepalive"): // tcp_keepalive has plain numbers
+	case durationKey().MatchString(m.Key) && !strings.HasPrefix(m.Key, "keepalive"): // tcp_keepalive has plain numbers
 		return "61s"
 	}
 	return ""

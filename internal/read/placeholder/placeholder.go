@@ -10,6 +10,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -96,28 +97,24 @@ var (
 			{engine: "autoconf or sed", pattern: re(`@@?([A-Za-z_]\w*)@@?`), ambiguous: true},
 		}
 	})
-	yttDirective = compile(`^#@( *(load\(|(if|for|def|end|else|elif)\b)|(overlay|yaml)/)`)
+	yttDirective = lazy.Regexp(`^#@( *(load\(|(if|for|def|end|else|elif)\b)|(overlay|yaml)/)`)
 	// unfinished matches a directive that continues on the next line.
-	unfinished = compile(`^(\{\{-|\{\{ |\{%|\{#|<%)`)
-	control    = compile(`^([#/^>!]|\$\w+ *:?=|(if|else|elif|end\w*|range|for|with|define|block|set)\b)|\b(n?indent|toYaml|to_(nice_)?yaml|yamlencode)\b`)
+	unfinished = lazy.Regexp(`^(\{\{-|\{\{ |\{%|\{#|<%)`)
+	control    = lazy.Regexp(`^([#/^>!]|\$\w+ *:?=|(if|else|elif|end\w*|range|for|with|define|block|set)\b)|\b(n?indent|toYaml|to_(nice_)?yaml|yamlencode)\b`)
 	// controlStatement matches the whole text of a mark, unlike control, which matches its expression.
-	controlStatement = compile(`^(\{%|\{\{-?\s*(if|else|end|range|with|define|block)\b)`)
-	variable         = compile(`^(?:data\.values\.|\.)?([A-Za-z_][\w.]*)$`)
-	identifier       = compile(`([.|] *)?\b([A-Za-z_]\w*)`)
-	expansion        = compile(`^(\w+)(:?[-=?])(.*)$`)
-	keyBefore        = compile(`(["']?)([\w@.-]+)["']?(?::[ \t]+|["']:)([^,{]*)$`)
-	keyAfter         = compile(`^[\w.-]*["']?:(\s|$)`)
+	controlStatement = lazy.Regexp(`^(\{%|\{\{-?\s*(if|else|end|range|with|define|block)\b)`)
+	variable         = lazy.Regexp(`^(?:data\.values\.|\.)?([A-Za-z_][\w.]*)$`)
+	identifier       = lazy.Regexp(`([.|] *)?\b([A-Za-z_]\w*)`)
+	expansion        = lazy.Regexp(`^(\w+)(:?[-=?])(.*)$`)
+	keyBefore        = lazy.Regexp(`(["']?)([\w@.-]+)["']?(?::[ \t]+|["']:)([^,{]*)$`)
+	keyAfter         = lazy.Regexp(`^[\w.-]*["']?:(\s|$)`)
 	// bracedName matches Python's {name} and the #{NAME}# of release pipelines, which YAML reads as a mapping and a comment.
-	bracedName = compile(`^#?\{([A-Za-z_][\w.]*)\}#?`)
+	bracedName = lazy.Regexp(`^#?\{([A-Za-z_][\w.]*)\}#?`)
 	// bareWord matches a word in capitals where an address, port or file belongs, as replaced by sed.
-	bareWord = compile(`\b(?:address|port_value|hostname|sni|path|filename)["']?: *["']?([_%<]*([A-Z][A-Z\d_]*[A-Z\d])[_%>]*)(?:["',}\s]|$)`)
+	bareWord = lazy.Regexp(`\b(?:address|port_value|hostname|sni|path|filename)["']?: *["']?([_%<]*([A-Z][A-Z\d_]*[A-Z\d])[_%>]*)(?:["',}\s]|$)`)
 	// underscoredWord matches such a word in a form that is unusual enough to count anywhere.
-	underscoredWord = compile(`__[A-Z][A-Z\d_]*__`)
+	underscoredWord = lazy.Regexp(`__[A-Z][A-Z\d_]*__`)
 )
-
-func compile(pattern string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
-}
 
 // maxLength bounds a mark and the search for its key, which keeps the time linear on long lines.
 const maxLength = 512

@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // suffixes mark the source of a template, at the end of a file name or before its extension.
@@ -24,9 +26,9 @@ func MatchesSourceGlobs(name string) bool {
 
 var (
 	suffixList   = strings.Split(suffixes, ",")
-	suffixLast   = compile(`(?i)^(.+)\.(?:` + strings.ReplaceAll(suffixes, ",", "|") + `)$|^(.+\.(?:ya?ml|json))\.in$`)
-	suffixInside = compile(`(?i)^(.+)[._-](?:` + strings.ReplaceAll(suffixes, ",", "|") + `)(\.\w+)$`)
-	keyLine      = compile(`^\s*(?:- )?["']?([\w./-]+)["']?: *(.?)`)
+	suffixLast   = lazy.Regexp(`(?i)^(.+)\.(?:` + strings.ReplaceAll(suffixes, ",", "|") + `)$|^(.+\.(?:ya?ml|json))\.in$`)
+	suffixInside = lazy.Regexp(`(?i)^(.+)[._-](?:` + strings.ReplaceAll(suffixes, ",", "|") + `)(\.\w+)$`)
+	keyLine      = lazy.Regexp(`^\s*(?:- )?["']?([\w./-]+)["']?: *(.?)`)
 )
 
 // RenderedName returns the name of a template's output, such as envoy.yaml for envoy.yaml.tpl or envoy.template.yaml. It

@@ -2,15 +2,13 @@ package plaintext
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
-	"sync"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // assignment matches one line of an environment file, or several if a quoted value spans them.
-var assignment = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(?:export[ \t]+)?([\w.-]+)[ \t]*(?:=[ \t]*(?:"((?s:[^"\\]|\\.)*)"|'([^']*)'|([^"'\s].*?)??))?(?:[ \t]+#.*)?[ \t]*(?:\n|$)`)
-})
+var assignment = lazy.Regexp(`^(?:export[ \t]+)?([\w.-]+)[ \t]*(?:=[ \t]*(?:"((?s:[^"\\]|\\.)*)"|'([^']*)'|([^"'\s].*?)??))?(?:[ \t]+#.*)?[ \t]*(?:\n|$)`)
 
 var escapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\$`, `$`, `\n`, "\n")
 

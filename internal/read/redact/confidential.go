@@ -3,22 +3,23 @@ package redact
 import (
 	"bytes"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // secretKind matches the kind of a Kubernetes Secret, also in a template. It starts with a literal, which makes it fast.
-var secretKind = regexp.MustCompile(`kind"?:\s*["']?Secret\b`)
+var secretKind = lazy.Regexp(`kind"?:\s*["']?Secret\b`)
 
 // HasKubernetesSecret reports whether a file, which need not be well formed, defines a Secret with data.
 func HasKubernetesSecret(src []byte) bool {
-	return bytes.Contains(src, []byte("Secret")) && secretKind.Match(src) && dataField.Match(src)
+	return bytes.Contains(src, []byte("Secret")) && secretKind().Match(src) && dataField().Match(src)
 }
 
-var dataField = regexp.MustCompile(`\b(stringData|data)"?:`)
+var dataField = lazy.Regexp(`\b(stringData|data)"?:`)
 
 // Confidential collects the header values and free text of the configuration inside Kubernetes Secrets. Once decoded, they look
 // like any other configuration, so reports are searched for the values. It is safe for concurrent use, and nil collects nothing.

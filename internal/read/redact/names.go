@@ -1,10 +1,10 @@
 package redact
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -13,14 +13,14 @@ import (
 var separators = strings.NewReplacer("_", "", "-", "", " ", "")
 
 var (
-	endsInPass   = regexp.MustCompile(`(^|[^A-Za-z])(?i:pass)$|Pass$|[a-z]PASS$`)
-	endsInBypass = regexp.MustCompile(`((^|[^A-Za-z])(?i:by)|By)[_ -]?(?i:pass)$`)
+	endsInPass   = lazy.Regexp(`(^|[^A-Za-z])(?i:pass)$|Pass$|[a-z]PASS$`)
+	endsInBypass = lazy.Regexp(`((^|[^A-Za-z])(?i:by)|By)[_ -]?(?i:pass)$`)
 )
 
 // fold makes the spellings of a name equal. It spells out a last word "pass", which cannot be told from the end of "compass" later.
 func fold(name string) string {
 	folded := strings.ToLower(separators.Replace(name))
-	if strings.HasSuffix(folded, "pass") && endsInPass.MatchString(name) && !endsInBypass.MatchString(name) {
+	if strings.HasSuffix(folded, "pass") && endsInPass().MatchString(name) && !endsInBypass().MatchString(name) {
 		return folded + "word"
 	}
 	return folded
@@ -66,21 +66,23 @@ func namesTable(key string) bool {
 		return false
 	}
 
-	isSecretWord := secretSuffix.MatchString(singular) || strings.HasSuffix(singular, "password")
-	return isSecretWord && !credentialSettings.MatchString(key) && !tokenCount.MatchString(key)
+	isSecretWord := secretSuffix().MatchString(singular) || strings.HasSuffix(singular, "password")
+	return isSecretWord && !credentialSettings().MatchString(key) && !tokenCount().MatchString(key)
 }
 
 var (
 	// secretSuffix has no plural for the words with which Envoy names plain settings, such as from_cookies and allow_credentials.
-	secretSuffix = regexp.MustCompile(`(passwd|pwd|passwords|credential|authorization|cookie|signature|(token|secret|passphrase|jwt|(api|access|secret|private|signing|encryption|auth|license|subscription)key)s?)$`)
+	secretSuffix = lazy.Regexp(`(passwd|pwd|passwords|credential|authorization|cookie|signature|(token|secret|passphrase|jwt|(api|access|secret|private|signing|encryption|auth|license|subscription)key)s?)$`)
 	// credentialSettings matches Envoy's switches, and its messages whose own fields say what is secret.
-	credentialSettings = regexp.MustCompile(`(allow|^(hide|channel|client|fallback|local|ssl))credentials$`)
+	credentialSettings = lazy.Regexp(`(allow|^(hide|channel|client|fallback|local|ssl))credentials$`)
 	// tokenCount matches the size of a token bucket, and the usage of a language model.
-	tokenCount = regexp.MustCompile(`(^max.*|^num.*|input|output|prompt|completion|total|cached|creation|reasoning|tooluse)tokens$`)
+	tokenCount = lazy.Regexp(`(^max.*|^num.*|input|output|prompt|completion|total|cached|creation|reasoning|tooluse)tokens$`)
 )
 
 // isSecret reports whether a string or a list of strings directly under a folded key is secret.
-func isSecret(key string) bool { return secretSuffix.MatchString(key) && !tokenCount.MatchString(key) }
+func isSecret(key string) bool {
+	return secretSuffix().MatchString(key) && !tokenCount().MatchString(key)
+}
 
 // isLabel reports whether a folded key only says where a secret is, or what kind it is.
 func isLabel(key string) bool {
@@ -166,4 +168,4 @@ func isSecretParameter(name string) bool {
 }
 
 // variable matches a value that is filled in later, by a template or by Envoy. An action with a string may hold a default.
-var variable = regexp.MustCompile(`^(\w+ )?(\$\w+|\$\{\w+\}|\{\{[^{}"']*\}\}|%[A-Z_]+(\([^()]*\))?%|@[A-Z_]+@|\[redacted\])$`)
+var variable = lazy.Regexp(`^(\w+ )?(\$\w+|\$\{\w+\}|\{\{[^{}"']*\}\}|%[A-Z_]+(\([^()]*\))?%|@[A-Z_]+@|\[redacted\])$`)

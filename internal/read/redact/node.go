@@ -3,13 +3,14 @@ package redact
 import (
 	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Privacy says why a value in the metadata of a node is not public.
@@ -129,20 +130,20 @@ func isSwitch(value *structpb.Value) bool {
 	return false
 }
 
-var shortWord = regexp.MustCompile(`^[\w.-]{0,12}$`)
+var shortWord = lazy.Regexp(`^[\w.-]{0,12}$`)
 
 // isShortLabel reports whether a string or a number is too short to be a generated secret.
 func isShortLabel(value *structpb.Value) bool {
-	return shortWord.MatchString(value.GetStringValue()) && math.Abs(value.GetNumberValue()) < 1e6
+	return shortWord().MatchString(value.GetStringValue()) && math.Abs(value.GetNumberValue()) < 1e6
 }
 
 var (
-	placeKey  = regexp.MustCompile(`(region|zone|^az)$`)
-	placeName = regexp.MustCompile(`^[a-z][a-z\d-]{0,29}$`) // too short for a UUID or a 128-bit key
+	placeKey  = lazy.Regexp(`(region|zone|^az)$`)
+	placeName = lazy.Regexp(`^[a-z][a-z\d-]{0,29}$`) // too short for a UUID or a 128-bit key
 )
 
 // isPlace reports whether a value is a region or a zone, whose name is often longer than a label. The key must say so, because
 // a passphrase can look the same.
 func isPlace(key, text string) bool {
-	return placeKey.MatchString(fold(key)) && placeName.MatchString(text)
+	return placeKey().MatchString(fold(key)) && placeName().MatchString(text)
 }

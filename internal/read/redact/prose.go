@@ -2,9 +2,10 @@ package redact
 
 import (
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Prose returns a message for people without the secrets that it quotes: credentials that have a known form, and the
@@ -62,10 +63,10 @@ type quotedBlock struct {
 }
 
 // fieldOrBrace matches a brace, a key up to the start of its value, or a header as Envoy logs it: 'name', 'value'.
-var fieldOrBrace = regexp.MustCompile(`[{}]|(?:\\[nt])?([A-Za-z@][\w-]*)(?:\\*["']?(?::[ \t]*|=)|[ \t]+\{)|(?m:^)'([\w-]+)', `)
+var fieldOrBrace = lazy.Regexp(`[{}]|(?:\\[nt])?([A-Za-z@][\w-]*)(?:\\*["']?(?::[ \t]*|=)|[ \t]+\{)|(?m:^)'([\w-]+)', `)
 
 // changeArrow matches what stands between the two values of a change.
-var changeArrow = regexp.MustCompile(`^(\\*"|\(unset[^()]*\))? -> `)
+var changeArrow = lazy.Regexp(`^(\\*"|\(unset[^()]*\))? -> `)
 
 // findFields returns the values of the secret fields in a text.
 func findFields(text string) (found []span) {
@@ -85,7 +86,7 @@ func findFields(text string) (found []span) {
 			found = append(found, value)
 		}
 		// In the description of a change, the new value is as secret as the old one.
-		if arrow := changeArrow.FindString(text[value.end:]); arrow != "" {
+		if arrow := changeArrow().FindString(text[value.end:]); arrow != "" {
 			if next, ok := quotedString(text, value.end+len(arrow)); ok && !isStandIn(text[next.start:next.end]) {
 				found = append(found, next)
 			}
@@ -96,12 +97,12 @@ func findFields(text string) (found []span) {
 
 // beforeItem matches the start of a list, or what stands between the contents of one string and the next. That may be in the new
 // value of a change.
-var beforeItem = regexp.MustCompile(`^(\[|\\*["'](\s*,|\] -> \[))\s*`)
+var beforeItem = lazy.Regexp(`^(\[|\\*["'](\s*,|\] -> \[))\s*`)
 
 // listedStrings returns the contents of the quoted strings in the list that starts at an offset.
 func listedStrings(text string, offset int) (found []span) {
 	for {
-		separator := beforeItem.FindString(text[offset:])
+		separator := beforeItem().FindString(text[offset:])
 		item, ok := quotedString(text, offset+len(separator))
 		if separator == "" || !ok {
 			return found
@@ -117,7 +118,7 @@ func listedStrings(text string, offset int) (found []span) {
 func quotedFields(text string) (fields []*quotedField) {
 	var blocks []*quotedBlock
 	block := &quotedBlock{}
-	for _, m := range fieldOrBrace.FindAllStringSubmatchIndex(text, -1) {
+	for _, m := range fieldOrBrace().FindAllStringSubmatchIndex(text, -1) {
 		last := text[m[1]-1]
 		if start := max(m[2], m[4]); start >= 0 {
 			f := &quotedField{key: fold(text[start:max(m[3], m[5])]), value: m[1], parent: block}
@@ -130,7 +131,7 @@ func quotedFields(text string) (fields []*quotedField) {
 
 			f.isTable = namesTable(f.key) && opensMapping(text, f.value)
 			if isHeaderName(f.key) {
-				name := word.FindStringSubmatch(text[f.value:])
+				name := word().FindStringSubmatch(text[f.value:])
 				if name != nil && IsSecretHeader(name[1]) {
 					block.namesSecret = true
 				}
@@ -157,12 +158,12 @@ func quotedFields(text string) (fields []*quotedField) {
 	return fields
 }
 
-var verbPass = regexp.MustCompile(`^(PASS: |[Pp]ass: \w)`)
+var verbPass = lazy.Regexp(`^(PASS: |[Pp]ass: \w)`)
 
 // isVerbPass reports whether the key at an offset is only a verdict or a word of a sentence, as in "these checks pass: web-01".
 func isVerbPass(text string, offset int) bool {
 	endsPath := strings.HasSuffix(text[:offset], ".")
-	return !endsPath && verbPass.MatchString(text[offset:])
+	return !endsPath && verbPass().MatchString(text[offset:])
 }
 
 // opensMapping reports whether the value at an offset is a mapping in JSON or YAML. In text protobuf, a brace may open an item of a list.
@@ -189,9 +190,9 @@ func (f *quotedField) isSecret() bool {
 
 var (
 	// bareToken matches a value without quotes, after an authentication scheme if there is one.
-	bareToken        = regexp.MustCompile(`^(?:(?:Bearer|Basic|Token|ApiKey|Negotiate) +)?(\w` + tokenChar + `*[\w~+/=%!-])`)
-	cookies          = regexp.MustCompile(`^[\w.-]+=` + tokenChar + `+(?:; ?[\w.-]+=` + tokenChar + `+)*`)
-	lettersAndDigits = regexp.MustCompile(`[A-Za-z].*\d|\d.*[A-Za-z]`)
+	bareToken        = lazy.Regexp(`^(?:(?:Bearer|Basic|Token|ApiKey|Negotiate) +)?(\w` + tokenChar + `*[\w~+/=%!-])`)
+	cookies          = lazy.Regexp(`^[\w.-]+=` + tokenChar + `+(?:; ?[\w.-]+=` + tokenChar + `+)*`)
+	lettersAndDigits = lazy.Regexp(`[A-Za-z].*\d|\d.*[A-Za-z]`)
 )
 
 // bareValue returns a value without quotes, or an empty span if that may as well be the rest of a sentence, as in
@@ -199,9 +200,9 @@ var (
 func (f *quotedField) bareValue(text string) span {
 	rest := text[f.value:]
 	if strings.HasSuffix(f.key, "cookie") {
-		return span{f.value, f.value + len(cookies.FindString(rest))}
+		return span{f.value, f.value + len(cookies().FindString(rest))}
 	}
-	m := bareToken.FindStringSubmatchIndex(rest)
+	m := bareToken().FindStringSubmatchIndex(rest)
 	if m == nil {
 		return span{}
 	}
@@ -214,7 +215,7 @@ func (f *quotedField) bareValue(text string) span {
 		return span{}
 	case mayBeName && !assigned:
 		return span{}
-	case assigned && !mayBeName, lettersAndDigits.MatchString(token):
+	case assigned && !mayBeName, lettersAndDigits().MatchString(token):
 		return span{f.value + m[2], f.value + m[2] + len(token)}
 	}
 	return span{}

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"errors"
-	"regexp"
 	"slices"
 
 	udpa "github.com/cncf/xds/go/udpa/annotations"
@@ -21,6 +20,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Placeholder is what Envoy's config dump shows in place of a sensitive value.
@@ -351,7 +351,7 @@ func IsSensitive(fd protoreflect.FieldDescriptor) bool {
 }
 
 // scriptOrPrivateURL matches text of several lines, and URLs with a user or a query.
-var scriptOrPrivateURL = regexp.MustCompile(`\n|://.*@|\?.*=`)
+var scriptOrPrivateURL = lazy.Regexp(`\n|://.*@|\?.*=`)
 
 // MayBeSecret reports whether the text of a field can hold a credential although the API does not mark it: free-form
 // settings, inline files and the values that requests are matched against. It suits output that can do without the value.
@@ -368,7 +368,7 @@ func MayBeSecret(fd protoreflect.FieldDescriptor, text string) bool {
 	if isUpstreamPath(name) && len(findGenerated(text)) > 0 {
 		return true
 	}
-	return scriptOrPrivateURL.MatchString(text) || hasForm(text)
+	return scriptOrPrivateURL().MatchString(text) || hasForm(text)
 }
 
 // HoldsPlainPatterns reports whether the matchers in a field are for origins, paths or names, which are not credentials. For

@@ -22,7 +22,7 @@ func newSecrets(values []string) Secrets {
 	var forms []string
 	add := func(text string, shortest int) {
 		text = strings.TrimSpace(text)
-		if len(text) >= shortest && !variable.MatchString(text) {
+		if len(text) >= shortest && !variable().MatchString(text) {
 			quoted := strconv.Quote(text)
 			forms = append(forms, text, quoted[1:len(quoted)-1])
 		}

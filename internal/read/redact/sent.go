@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // Sent holds the header values and tokens that a client sends, so that they can be hidden when a server repeats them.
@@ -107,12 +109,12 @@ func (s *Sent) hide(text string, onlyCertain bool) string {
 	return text
 }
 
-var endsInWordChar = regexp.MustCompile(`\w$`)
+var endsInWordChar = lazy.Regexp(`\w$`)
 
 // wholeWord returns a pattern for a value that is not part of a longer word. Group 1 is the character before it.
 func wholeWord(value string) *regexp.Regexp {
 	pattern := `(^|[^\pL\pN_])` + regexp.QuoteMeta(value)
-	if endsInWordChar.MatchString(value) { // after any other character, \b would demand that a word follows
+	if endsInWordChar().MatchString(value) { // after any other character, \b would demand that a word follows
 		pattern += `\b`
 	}
 	return regexp.MustCompile(pattern)

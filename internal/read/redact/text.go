@@ -107,7 +107,7 @@ func (s *scanner) documents(docs []*document.Document, err error, start, end int
 			s.node(doc.Root, at)
 		}
 	}
-	if !structured || textProtoBlock.Match(s.src[start:end]) {
+	if !structured || textProtoBlock().Match(s.src[start:end]) {
 		s.findUnparsed(start, end, at.kubeSecret || HasKubernetesSecret(s.src[start:end]))
 	}
 }
@@ -285,7 +285,7 @@ func (s *scanner) hideKey(key document.Node, kind keyKind) {
 func (s *scanner) hideScalar(n document.Node) bool {
 	text := n.Text()
 	isBoolean := text == "true" || text == "false"
-	if text == "" || isBoolean || variable.MatchString(text) {
+	if text == "" || isBoolean || variable().MatchString(text) {
 		return false
 	}
 
@@ -302,7 +302,7 @@ func (s *scanner) hideScalar(n document.Node) bool {
 
 // hide marks a range of the file as a secret.
 func (s *scanner) hide(start, end int) {
-	if start >= end || variable.Match(s.src[start:end]) {
+	if start >= end || variable().Match(s.src[start:end]) {
 		return
 	}
 	s.hidden = append(s.hidden, span{start, end})

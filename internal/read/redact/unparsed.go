@@ -2,29 +2,30 @@ package redact
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 var (
 	// field matches a key in YAML, JSON or text protobuf, also inside a quoted string, up to the start of its value.
-	field = regexp.MustCompile(`([A-Za-z@][\w-]*)\\*["']?[ \t]*(?::[ \t]*|[{<])|([A-Za-z][\w-]*)\\*"[ \t]+\\*"`)
+	field = lazy.Regexp(`([A-Za-z@][\w-]*)\\*["']?[ \t]*(?::[ \t]*|[{<])|([A-Za-z][\w-]*)\\*"[ \t]+\\*"`)
 	// quoted matches a complete string at the start of a text, and the delimiter that proves that it ends there.
-	quoted = regexp.MustCompile(`^(?:"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)')[ \t]*(?:[,}\]>#\r\n]|[\w"]+ ?[:{]|$)`)
+	quoted = lazy.Regexp(`^(?:"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)')[ \t]*(?:[,}\]>#\r\n]|[\w"]+ ?[:{]|$)`)
 	// escaped matches such a string inside another one.
-	escaped = regexp.MustCompile(`^\\"((?:[^"\\\n]|\\\\\\.|\\[^"\n])*)\\"`)
+	escaped = lazy.Regexp(`^\\"((?:[^"\\\n]|\\\\\\.|\\[^"\n])*)\\"`)
 	// word matches the start of a value that may name a header.
-	word = regexp.MustCompile(`^\\*["']?(?:request\.headers\[)?([\w:-]+)`)
+	word = lazy.Regexp(`^\\*["']?(?:request\.headers\[)?([\w:-]+)`)
 	// blockStart matches the start of a value that is a mapping, and not the action of a template.
-	blockStart = regexp.MustCompile(`^(\r?\n|\{[^{%])`)
+	blockStart = lazy.Regexp(`^(\r?\n|\{[^{%])`)
 	// mappingStart is blockStart without lists.
-	mappingStart = regexp.MustCompile(`^(\r?\n\s*["']?\w|\{[^{%])`)
+	mappingStart = lazy.Regexp(`^(\r?\n\s*["']?\w|\{[^{%])`)
 	// nextField matches a line that begins a field or ends a collection.
-	nextField = regexp.MustCompile(`^[-\s{]*(["']?[\w@.-]+["']?[ \t]*(:(\s|["{\[]|$)|\{)|[}\]#])`)
+	nextField = lazy.Regexp(`^[-\s{]*(["']?[\w@.-]+["']?[ \t]*(:(\s|["{\[]|$)|\{)|[}\]#])`)
 	// messageList matches the start of a list of mappings, or of a message in text protobuf, from the last byte before the value.
-	messageList = regexp.MustCompile(`^([{<]|.\s*([\[-]\s*\{|-\s+["']?[\w@]+["']?:\s))`)
+	messageList = lazy.Regexp(`^([{<]|.\s*([\[-]\s*\{|-\s+["']?[\w@]+["']?:\s))`)
 	// textProtoBlock matches a message field without a colon. YAML reads it as part of a string.
-	textProtoBlock = regexp.MustCompile(`(?m)^[ \t]*\w+[ \t]*[{<]`)
+	textProtoBlock = lazy.Regexp(`(?m)^[ \t]*\w+[ \t]*[{<]`)
 )
 
 // headerReach is the greatest distance, in fields, between the name of a header and its value.
@@ -68,7 +69,7 @@ func (s *scanner) unparsedFields(start, end int) (entries []unparsedField) {
 	headersColumn := -1 // of the key of the list of headers around an entry
 	lineStart := bytes.LastIndexByte(s.src[:start], '\n') + 1
 	previous := start
-	for _, m := range field.FindAllSubmatchIndex(s.src[start:end], -1) {
+	for _, m := range field().FindAllSubmatchIndex(s.src[start:end], -1) {
 		e := unparsedField{at: start + m[0], value: start + m[1]}
 		if m[2] < 0 { // a JSON key that lacks its colon
 			m[2], m[3], e.value = m[4], m[5], e.value-1
@@ -84,7 +85,7 @@ func (s *scanner) unparsedFields(start, end int) (entries []unparsedField) {
 		if column <= headersColumn {
 			headersColumn = -1
 		}
-		e.isHeader = isSecretHeaderKey(key, headersColumn >= 0, !blockStart.Match(s.src[e.value:end]))
+		e.isHeader = isSecretHeaderKey(key, headersColumn >= 0, !blockStart().Match(s.src[e.value:end]))
 		if headersColumn < 0 && listsHeaders(e.key) {
 			headersColumn = column
 		}
@@ -95,7 +96,7 @@ func (s *scanner) unparsedFields(start, end int) (entries []unparsedField) {
 		if !isHeaderName(e.key) {
 			continue
 		}
-		if m := word.FindSubmatch(s.src[e.value:end]); m != nil && IsSecretHeader(string(m[1])) {
+		if m := word().FindSubmatch(s.src[e.value:end]); m != nil && IsSecretHeader(string(m[1])) {
 			for k := max(i-1, 0); k <= min(i+headerReach, len(entries)-1); k++ {
 				entries[k].nearHeader = true
 			}
@@ -112,22 +113,22 @@ func (s *scanner) hasSecretValue(e unparsedField, end int) bool {
 		return true
 	}
 
-	listsResources := strings.HasSuffix(e.key, "secrets") && messageList.Match(s.src[e.value-1:end]) // their own keys say what is secret
+	listsResources := strings.HasSuffix(e.key, "secrets") && messageList().Match(s.src[e.value-1:end]) // their own keys say what is secret
 	if isSecret(e.key) && !listsResources {
 		return true
 	}
-	return namesTable(e.key) && s.src[e.value-1] != '{' && mappingStart.Match(s.src[e.value:end])
+	return namesTable(e.key) && s.src[e.value-1] != '{' && mappingStart().Match(s.src[e.value:end])
 }
 
 // hideValue hides the value that starts at an offset, for the key at another, and returns its end.
 func (s *scanner) hideValue(key, value, limit int) int {
 	text := s.src[value:limit]
-	if m := quoted.FindSubmatchIndex(text); m != nil {
+	if m := quoted().FindSubmatchIndex(text); m != nil {
 		start, end := value+max(m[2], m[4]), value+max(m[3], m[5])
 		s.hide(start, end)
 		return end
 	}
-	if m := escaped.FindSubmatchIndex(text); m != nil {
+	if m := escaped().FindSubmatchIndex(text); m != nil {
 		s.hide(value+m[2], value+m[3])
 		return value + m[1]
 	}
@@ -147,11 +148,11 @@ func (s *scanner) hideValue(key, value, limit int) int {
 	end := value
 	for line := range bytes.Lines(text) {
 		indent := len(line) - len(bytes.TrimLeft(line, " \t"))
-		if end > value && indent <= column && nextField.Match(line) {
+		if end > value && indent <= column && nextField().Match(line) {
 			break
 		}
 		rest := line
-		if key := nextField.Find(line); end > value && bytes.Contains(key, []byte(":")) {
+		if key := nextField().Find(line); end > value && bytes.Contains(key, []byte(":")) {
 			rest = line[len(bytes.TrimRight(key, " \t\r\n")):]
 		}
 		rest = bytes.TrimLeft(rest, " \t\"'")

@@ -2,10 +2,10 @@ package skim
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // HasEDSClusters reports whether a text has the settings of an EDS cluster.
@@ -14,12 +14,12 @@ func HasEDSClusters(text []byte) bool {
 }
 
 // inlineAssignment finds the name of a load_assignment in YAML or JSON.
-var inlineAssignment = regexp.MustCompile(`load_?[aA]ssignment"?:[\s{]*"?cluster_?[nN]ame"?:\s*["']?([^\s"',}]+)`)
+var inlineAssignment = lazy.Regexp(`load_?[aA]ssignment"?:[\s{]*"?cluster_?[nN]ame"?:\s*["']?([^\s"',}]+)`)
 
 // WithoutStaticClusters removes the names for which a text that cannot be parsed has hosts of its own. A name stays if an EDS
 // cluster has it too, because a template may choose between the two.
 func WithoutStaticClusters(names []string, text []byte) []string {
-	isInline := grouping.Set(inlineAssignment.FindAllSubmatch(text, -1), func(match [][]byte) string { return string(match[1]) })
+	isInline := grouping.Set(inlineAssignment().FindAllSubmatch(text, -1), func(match [][]byte) string { return string(match[1]) })
 	if len(isInline) == 0 {
 		return names
 	}

@@ -27,7 +27,7 @@ func FuzzWithoutStaticClusters(f *testing.F) {
 	f.Add(template, "stats")
 	f.Fuzz(func(t *testing.T, text, name string) {
 		isRemoved := len(WithoutStaticClusters([]string{name}, []byte(text))) == 0
-		if isRemoved && !inlineAssignment.MatchString(text) {
+		if isRemoved && !inlineAssignment().MatchString(text) {
 			t.Errorf("%q is removed, although %q has no load_assignment", name, text)
 		}
 	})

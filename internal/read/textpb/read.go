@@ -3,7 +3,6 @@ package textpb
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/decode"
 )
 
@@ -40,18 +40,18 @@ func (t *Reader) without(n *Node, m proto.Message, left *Node) error {
 	}
 	message := decode.ErrorText(err)
 	at := n.Start
-	if found := textPosition.FindStringSubmatch(message); found != nil {
+	if found := textPosition().FindStringSubmatch(message); found != nil {
 		line, _ := strconv.Atoi(found[1])
 		column, _ := strconv.Atoi(found[2])
 		at = src.origin(line, column)
-		message = strings.TrimSpace(textPlace.ReplaceAllString(message, ""))
+		message = strings.TrimSpace(textPlace().ReplaceAllString(message, ""))
 	}
 	return &Error{at, message}
 }
 
 var (
-	textPosition = regexp.MustCompile(`\(line (\d+):(\d+)\)`)
-	textPlace    = regexp.MustCompile(`(syntax error )?\(line \d+:\d+\):?\s*`)
+	textPosition = lazy.Regexp(`\(line (\d+):(\d+)\)`)
+	textPlace    = lazy.Regexp(`(syntax error )?\(line \d+:\d+\):?\s*`)
 )
 
 // rewritten is a text in which parts were replaced.
@@ -182,7 +182,7 @@ func textString(f *Node) (string, error) {
 // textScalar reads a value as that of a wrapper.
 func textScalar(f *Node, wrapper proto.Message) error {
 	if err := prototext.Unmarshal(append([]byte("value:"), f.source()...), wrapper); err != nil {
-		return &Error{f.Start, textPlace.ReplaceAllString(decode.ErrorText(err), "")}
+		return &Error{f.Start, textPlace().ReplaceAllString(decode.ErrorText(err), "")}
 	}
 	return nil
 }

@@ -2,9 +2,10 @@ package textpb
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // textDepthLimit bounds the nesting of text protobuf, as Go's reader does. Protobuf's reader in C++ has no limit for it.
@@ -34,7 +35,7 @@ func Parse(src []byte) (*Node, error) {
 
 // bracketName is what stands in brackets: the name of an extension, or a type URL, whose prefix is not empty and may have
 // characters that are written as in other URLs.
-var bracketName = regexp.MustCompile(`^[^/%]([^%]|%[0-9A-Fa-f]{2})*$`)
+var bracketName = lazy.Regexp(`^[^/%]([^%]|%[0-9A-Fa-f]{2})*$`)
 
 type textScanner struct {
 	src    []byte
@@ -128,7 +129,7 @@ func (s *textScanner) name(f *Node) error {
 			s.at++
 		case c == ']' && name.Len() > 0:
 			s.at++
-			if f.Name = name.String(); !bracketName.MatchString(f.Name) {
+			if f.Name = name.String(); !bracketName().MatchString(f.Name) {
 				return textErrorf(f.NameOffset, "%q is not a valid type name", f.Name)
 			}
 			return nil

@@ -2,13 +2,13 @@ package diagnose
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 )
 
@@ -54,7 +54,7 @@ func (a *accounts) expiredCertificates(listener string) (own, authorities []admi
 }
 
 // trustBundleName matches Envoy's name for a trusted_ca, and the usual names of such secrets.
-var trustBundleName = regexp.MustCompile(`(?i)(^|[_/-])(ca|cacert|rootca|trust|trusted|validation)($|[_/-])`)
+var trustBundleName = lazy.Regexp(`(?i)(^|[_/-])(ca|cacert|rootca|trust|trusted|validation)($|[_/-])`)
 
 // isTrustBundle reports whether the statistic of a certificate is that of a validation context. It is named after the
 // secret, so only the configuration tells for certain.
@@ -72,7 +72,7 @@ func (a *accounts) isTrustBundle(name string) bool {
 			}
 		}
 	}
-	return trustBundleName.MatchString(name)
+	return trustBundleName().MatchString(name)
 }
 
 // readAt returns when the counters were read, or the zero time.

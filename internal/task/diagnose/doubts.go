@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -75,7 +75,7 @@ func suggestsExcerpt(f *diag.Finding, file *workspace.File) bool {
 	return false
 }
 
-var v2Type = regexp.MustCompile(`/(envoy\.api\.v2\.[\w.]*)`)
+var v2Type = lazy.Regexp(`/(envoy\.api\.v2\.[\w.]*)`)
 
 // isV2Dump reports whether a config dump has resources of the v2 API, which the loader leaves out. Some vendors keep their own
 // types in packages with that name.
@@ -83,5 +83,5 @@ func isV2Dump(dump []byte) bool {
 	if bytes.Contains(dump, []byte("/envoy.admin.v2alpha.")) || bytes.Contains(dump, []byte(`"hidden_envoy_deprecated_config"`)) {
 		return true
 	}
-	return slices.ContainsFunc(v2Type.FindAllSubmatch(dump, -1), func(match [][]byte) bool { return envoyapi.Vendor(string(match[1])) == "" })
+	return slices.ContainsFunc(v2Type().FindAllSubmatch(dump, -1), func(match [][]byte) bool { return envoyapi.Vendor(string(match[1])) == "" })
 }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -19,7 +19,7 @@ const needsProxy = "why needs the proxy's admin port or its log: run 'edsctl why
 
 // ExplainReplyAsName adds a hint to the error for a missing file if the only input is a text such as "no healthy upstream".
 func ExplainReplyAsName(err error, names []string) error {
-	isSentence := len(names) == 1 && strings.Contains(names[0], " ") && !configName.MatchString(names[0])
+	isSentence := len(names) == 1 && strings.Contains(names[0], " ") && !configName().MatchString(names[0])
 	if isSentence && errors.Is(err, fs.ErrNotExist) {
 		return hint.With(err, "if this is an error message, "+needsProxy)
 	}
@@ -41,16 +41,16 @@ func inputError(f *diag.Finding, named *workspace.File) error {
 }
 
 var (
-	configName = regexp.MustCompile(`(?i)\.(ya?ml|jsonl?|pb|pb_text|textproto|conf)\b`)
+	configName = lazy.Regexp(`(?i)\.(ya?ml|jsonl?|pb|pb_text|textproto|conf)\b`)
 	// configStart is the beginning of an object, a list of objects or a YAML document, or a first line with only a key.
 	// Comments may precede it.
-	configStart = regexp.MustCompile(`^(\s*#.*\n)*\s*(\{|\[\s*\{|---\s|[a-z]\w*:[ \t\r]*\n)`)
-	configKey   = regexp.MustCompile(`(?im)^[ \t-]*["']?(@type|apiVersion|(static_?|dynamic_?)?resources|clusters|listeners|cluster_?name|` +
+	configStart = lazy.Regexp(`^(\s*#.*\n)*\s*(\{|\[\s*\{|---\s|[a-z]\w*:[ \t\r]*\n)`)
+	configKey   = lazy.Regexp(`(?im)^[ \t-]*["']?(@type|apiVersion|(static_?|dynamic_?)?resources|clusters|listeners|cluster_?name|` +
 		`(lb_?)?endpoints|load_?assignment|filter_?chains|virtual_?hosts)["']?[ \t]*[:{]`)
 )
 
 // looksLikeConfig reports whether an unreadable input has the name, the beginning or a key of configuration.
 func looksLikeConfig(name string, data []byte) bool {
 	text := document.ToUTF8(data)
-	return configName.MatchString(filepath.Base(name)) || configStart.Match(text) || configKey.Match(text)
+	return configName().MatchString(filepath.Base(name)) || configStart().Match(text) || configKey().Match(text)
 }

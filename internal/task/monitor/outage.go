@@ -2,9 +2,9 @@ package monitor
 
 import (
 	"errors"
-	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/xds"
 )
 
@@ -15,12 +15,12 @@ type failure struct {
 }
 
 // number matches the ports, times and request ids in which attempts differ although they fail alike.
-var number = regexp.MustCompile(`[[:xdigit:]-]*\d[[:xdigit:]-]*`)
+var number = lazy.Regexp(`[[:xdigit:]-]*\d[[:xdigit:]-]*`)
 
 // reportDisconnected reports the start of an outage, and each new reason why it lasts.
 func (w *Watcher) reportDisconnected(ev *xds.Event) {
 	text := w.closeText(ev)
-	reason := failure{text: number.ReplaceAllString(text, "")}
+	reason := failure{text: number().ReplaceAllString(text, "")}
 	if failed, ok := errors.AsType[*xds.StreamError](ev.Err); ok {
 		reason.httpStatus = failed.HTTP
 	}

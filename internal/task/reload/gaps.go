@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/xds/serve"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/document"
@@ -17,7 +17,7 @@ import (
 )
 
 // clusterSyntax matches what a file needs to give a cluster to an assignment in another file.
-var clusterSyntax = regexp.MustCompile(`(?i)(eds_?cluster|cds)_?config|\.Cluster\b`)
+var clusterSyntax = lazy.Regexp(`(?i)(eds_?cluster|cds)_?config|\.Cluster\b`)
 
 // findGaps lists the files that have been unusable since they were first seen, so that no last good version stands in for
 // them. It also returns the other files. It must run before settle, which keeps back readable assignments too.
@@ -50,7 +50,7 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 		}
 		isBroken := isUnparsed || r.broken[f.Name]
 		if isBroken && !known[f.Name] {
-			lacksClusters = lacksClusters || len(bytes.TrimSpace(data)) == 0 || clusterSyntax.Match(data)
+			lacksClusters = lacksClusters || len(bytes.TrimSpace(data)) == 0 || clusterSyntax().Match(data)
 		}
 	}
 
@@ -90,10 +90,10 @@ func (r *round) standIns(unusable []string) (names []string) {
 }
 
 // nameSyntax matches the name of an assignment in a text that may not parse.
-var nameSyntax = regexp.MustCompile(`cluster_?[nN]ame["']?\s*:\s*["']?([^\s"',}]+)`)
+var nameSyntax = lazy.Regexp(`cluster_?[nN]ame["']?\s*:\s*["']?([^\s"',}]+)`)
 
 func declares(text []byte, name string) bool {
-	return slices.ContainsFunc(nameSyntax.FindAllSubmatch(text, -1), func(match [][]byte) bool { return string(match[1]) == name })
+	return slices.ContainsFunc(nameSyntax().FindAllSubmatch(text, -1), func(match [][]byte) bool { return string(match[1]) == name })
 }
 
 func sameGaps(a, b serve.Gaps) bool {

@@ -1,9 +1,9 @@
 package rewrite
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/textedit"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
@@ -144,20 +144,20 @@ func writtenVariables(before, after []sourceValue, variables []placeholder.Repla
 }
 
 // commonValue matches the values that occur in unrelated fields by chance.
-var commonValue = regexp.MustCompile(`^(\d*|.|true|false)$`)
+var commonValue = lazy.Regexp(`^(\d*|.|true|false)$`)
 
 // hasValueOf reports whether the text has a variable's value as whole words. A common value must be all of the variable's own field.
 func (v sourceValue) hasValueOf(variable placeholder.Replacement) bool {
 	if !strings.Contains(v.text, variable.Value) {
 		return false
 	}
-	if commonValue.MatchString(variable.Value) {
+	if commonValue().MatchString(variable.Value) {
 		return v.text == variable.Value && strings.HasSuffix(v.field, "."+variable.Key)
 	}
 	return strings.Contains(spacedWords(v.text), spacedWords(variable.Value))
 }
 
-var wordSeparator = regexp.MustCompile(`[^\pL\d]+`)
+var wordSeparator = lazy.Regexp(`[^\pL\d]+`)
 
 // spacedWords returns the words of a text, each between spaces.
-func spacedWords(text string) string { return wordSeparator.ReplaceAllString(" "+text+" ", " ") }
+func spacedWords(text string) string { return wordSeparator().ReplaceAllString(" "+text+" ", " ") }

@@ -3,12 +3,12 @@ package diffview
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/task/impact/gate"
@@ -234,9 +234,9 @@ func inPlace(c *diff.Change) string {
 }
 
 // generatedSuffix is the hash that kustomize adds to the name of a ConfigMap or Secret.
-var generatedSuffix = regexp.MustCompile(`(render://\S*?(?: \(\w+ \S*?)?)-[2456789bcdfghkmt]{10}\b`)
+var generatedSuffix = lazy.Regexp(`(render://\S*?(?: \(\w+ \S*?)?)-[2456789bcdfghkmt]{10}\b`)
 
-func withoutHash(text string) string { return generatedSuffix.ReplaceAllString(text, "$1") }
+func withoutHash(text string) string { return generatedSuffix().ReplaceAllString(text, "$1") }
 
 // listOf names up to phrase.Many distinct items, or all.
 func listOf(items []string, showAll bool) string {

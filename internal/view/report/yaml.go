@@ -4,14 +4,15 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"regexp"
 	"unicode"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
 // unsafeInYAML matches the characters that JSON allows unescaped but a YAML parser rejects or folds.
-var unsafeInYAML = regexp.MustCompile(`[\x{7f}-\x{9f}\x{feff}\x{fffe}\x{ffff}]`)
+var unsafeInYAML = lazy.Regexp(`[\x{7f}-\x{9f}\x{feff}\x{fffe}\x{ffff}]`)
 
 // WriteYAML converts the JSON that write produces to YAML. Keys are sorted, as in kubectl's output.
 func WriteYAML(w io.Writer, write func(io.Writer) error) error {
@@ -19,7 +20,7 @@ func WriteYAML(w io.Writer, write func(io.Writer) error) error {
 	if err := write(&b); err != nil {
 		return err
 	}
-	text, err := yaml.JSONToYAML(unsafeInYAML.ReplaceAllFunc(b.Bytes(), func(char []byte) []byte {
+	text, err := yaml.JSONToYAML(unsafeInYAML().ReplaceAllFunc(b.Bytes(), func(char []byte) []byte {
 		return fmt.Appendf(nil, `\u%04x`, bytes.Runes(char)[0])
 	}))
 	if err != nil {

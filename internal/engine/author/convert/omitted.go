@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/textedit"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/document"
@@ -201,12 +201,12 @@ func isCollection(n document.Node) bool {
 }
 
 // textProtoComment matches a # outside quotes.
-var textProtoComment = regexp.MustCompile(`(?m)^([^"'#\n]|"(\\.|[^"\\\n])*"|'(\\.|[^'\\\n])*')*#`)
+var textProtoComment = lazy.Regexp(`(?m)^([^"'#\n]|"(\\.|[^"\\\n])*"|'(\\.|[^'\\\n])*')*#`)
 
 // omittedText lists what is lost whenever a text is parsed and written again.
 func omittedText(f Input) []Loss {
 	found := map[string]bool{}
-	if f.File.Format == eds.TextProto && bytes.Contains(f.Data, []byte("#")) && textProtoComment.Match(f.Data) {
+	if f.File.Format == eds.TextProto && bytes.Contains(f.Data, []byte("#")) && textProtoComment().Match(f.Data) {
 		found["comments"] = true
 	}
 	for _, d := range f.File.Docs {

@@ -1,9 +1,9 @@
 package files
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/textedit"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/redact"
@@ -23,7 +23,7 @@ func summarizeFile(title string, before, after []byte, onlyPlaceholders bool) st
 	lines := func(data []byte) []textedit.Line {
 		source, shown := strings.Split(string(document.ToUTF8(data)), "\n"), strings.Split(redact.Template(data), "\n")
 		for i := range source {
-			if onlyPlaceholders && len(source) == len(shown) && !templateSyntax.MatchString(source[i]) {
+			if onlyPlaceholders && len(source) == len(shown) && !templateSyntax().MatchString(source[i]) {
 				source[i] = ""
 			}
 		}
@@ -32,4 +32,4 @@ func summarizeFile(title string, before, after []byte, onlyPlaceholders bool) st
 	return textedit.WithChangedLines(title, lines(before), lines(after))
 }
 
-var templateSyntax = regexp.MustCompile(`\$[\w{]|\{[{%]|%\{|<%|#@`)
+var templateSyntax = lazy.Regexp(`\$[\w{]|\{[{%]|%\{|<%|#@`)

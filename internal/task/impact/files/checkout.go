@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
@@ -22,10 +22,10 @@ import (
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
 
-var meshKind = regexp.MustCompile(`(?m)^kind:\s*["']?(VirtualService|DestinationRule|EnvoyFilter|ServiceEntry|(HTTP|GRPC|TCP|TLS)Route)\b`)
+var meshKind = lazy.Regexp(`(?m)^kind:\s*["']?(VirtualService|DestinationRule|EnvoyFilter|ServiceEntry|(HTTP|GRPC|TCP|TLS)Route)\b`)
 
 func configuresProxy(text []byte) bool {
-	return workspace.MentionsEnvoy(text) || meshAPI.Match(text) || meshKind.Match(text)
+	return workspace.MentionsEnvoy(text) || meshAPI().Match(text) || meshKind().Match(text)
 }
 
 // unrendered is a chart, kustomization or file of values, with those of its files that changed.

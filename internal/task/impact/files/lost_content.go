@@ -5,9 +5,9 @@ import (
 	"errors"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
@@ -134,18 +134,18 @@ func listsNoResources(text []byte) bool {
 }
 
 var (
-	onlyComments = regexp.MustCompile(`^(\s|---)*((#|//).*(\n|$)(\s|---)*)+$`)
-	markupStart  = regexp.MustCompile(`^\s*<[!?a-zA-Z]`)
+	onlyComments = lazy.Regexp(`^(\s|---)*((#|//).*(\n|$)(\s|---)*)+$`)
+	markupStart  = lazy.Regexp(`^\s*<[!?a-zA-Z]`)
 )
 
 // hasOnlyComments is false for the directives of ytt, which look like comments.
 func hasOnlyComments(text []byte) bool {
-	return onlyComments.Match(text) && !bytes.Contains(text, []byte("#@"))
+	return onlyComments().Match(text) && !bytes.Contains(text, []byte("#@"))
 }
 
 // hasPlaceholders is false for an error page, whose scripts can resemble a template.
 func hasPlaceholders(text []byte) bool {
-	return !markupStart.Match(text) && eds.HasPlaceholder(string(text))
+	return !markupStart().Match(text) && eds.HasPlaceholder(string(text))
 }
 
 // envoyRootKeys show that a whole document is for Envoy, and does not just contain a part that is.

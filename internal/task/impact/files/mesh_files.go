@@ -2,8 +2,8 @@ package files
 
 import (
 	"bytes"
-	"regexp"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
@@ -12,7 +12,7 @@ import (
 )
 
 // meshAPI matches a text with objects or settings of a mesh, or with objects from which a controller generates routes.
-var meshAPI = regexp.MustCompile(`apiVersion"?:\s*["']?((networking|security|extensions|install)\.istio\.io|` +
+var meshAPI = lazy.Regexp(`apiVersion"?:\s*["']?((networking|security|extensions|install)\.istio\.io|` +
 	`gateway\.(networking\.k8s|envoyproxy)\.io|flagger\.app|serving\.knative\.dev)/|\bmeshConfig"?:|(?m:^ +mesh: [|>])|` +
 	`ingress(\.class|ClassName)["']?:\s*["']?istio`)
 
@@ -43,7 +43,7 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 			continue
 		}
 		content.search(file, o.Node, true)
-		if envoyType.Match(sourceOf(o.Node)) {
+		if envoyType().Match(sourceOf(o.Node)) {
 			content.envoy += d.Digest(o.Node)
 		}
 	}
@@ -53,7 +53,7 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 			continue
 		}
 		content.search(file, doc.Root, input.Match([]string{"*values*", "kustomization.*"}, file))
-		if text := sourceOf(doc.Root); envoyType.Match(text) && !meshAPI.Match(text) {
+		if text := sourceOf(doc.Root); envoyType().Match(text) && !meshAPI().Match(text) {
 			content.envoy += d.Digest(doc.Root)
 		}
 	}
@@ -61,12 +61,12 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 }
 
 func isMeshObject(o k8s.Object) bool {
-	return meshAPI.MatchString("apiVersion: "+o.APIVersion) || istio.IsMeshConfigMap(o) || istio.IsIngress(o)
+	return meshAPI().MatchString("apiVersion: "+o.APIVersion) || istio.IsMeshConfigMap(o) || istio.IsIngress(o)
 }
 
 // search finds the objects inside a value. Those in strings count only if the value is deployed, which a workflow is not.
 func (content *meshContent) search(file string, n document.Node, deployed bool) {
-	if n.Kind() == document.Scalar && deployed && meshAPI.Match(n.TextBytes()) {
+	if n.Kind() == document.Scalar && deployed && meshAPI().Match(n.TextBytes()) {
 		content.quoted += textDigest(".yaml", n.TextBytes())
 	}
 	if n.Kind() == document.Alias {

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/pairing"
 	"github.com/edsctl/edsctl/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/internal/load/istio"
@@ -174,13 +174,13 @@ func summarizeField(d k8s.Difference, secrets redact.Secrets) string {
 		return fmt.Sprintf("%s removed: %s", d.Path, before)
 	case before != after:
 		return fmt.Sprintf("%s: %s -> %s", d.Path, before, after)
-	case luaField.MatchString(d.Path.String()):
+	case luaField().MatchString(d.Path.String()):
 		return summarizeScript(d.Path.String()+" changed", d.Old.Text(), d.New.Text())
 	}
 	return d.Path.String() + " changed"
 }
 
-var luaField = regexp.MustCompile(`(?i)(inline_?code|source_?code\.inline_?string)$`)
+var luaField = lazy.Regexp(`(?i)(inline_?code|source_?code\.inline_?string)$`)
 
 func describeField(d k8s.Difference, secrets redact.Secrets) string {
 	const limit = 100

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/pairing"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -108,7 +108,7 @@ func workloadsOf(s *side.Index, mounts []side.Mount) (found []*workload, err err
 	return found, nil
 }
 
-var configPath = regexp.MustCompile(`[\w./-]+\.(ya?ml|json|pb|pb_text)\b`)
+var configPath = lazy.Regexp(`[\w./-]+\.(ya?ml|json|pb|pb_text)\b`)
 
 func (w *workload) readPod(spec document.Node, mounts []side.Mount) {
 	list := func(n document.Node, key string) []document.Node { return k8s.Items(k8s.Child(n, key)) }
@@ -144,7 +144,7 @@ func (w *workload) readPod(spec document.Node, mounts []side.Mount) {
 		}
 		if len(w.paths) > before {
 			for _, argument := range slices.Concat(list(container, "command"), list(container, "args")) {
-				for _, name := range configPath.FindAllString(argument.Text(), -1) {
+				for _, name := range configPath().FindAllString(argument.Text(), -1) {
 					w.paths = append(w.paths, "argument "+name)
 				}
 			}

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -18,7 +18,7 @@ import (
 )
 
 // setsNoVariables matches the base names of examples and of an application's source code, whose variables are its own.
-var setsNoVariables = regexp.MustCompile(`(?i)(^|[._-])(example|sample)s?($|[._-])|\.(py|[cm]?js|jsx|tsx?|rb|php)$`)
+var setsNoVariables = lazy.Regexp(`(?i)(^|[._-])(example|sample)s?($|[._-])|\.(py|[cm]?js|jsx|tsx?|rb|php)$`)
 
 // reviewVariables asks for a review of the files that give a variable of a template another value, and returns the others. The
 // values may be secret, so only their names are shown.
@@ -29,7 +29,7 @@ func (c *Comparer) reviewVariables(files []changedFile) (others []changedFile) {
 	for _, f := range files {
 		var names []string
 		line := 0
-		maySetVariables := len(users) > 0 && !setsNoVariables.MatchString(path.Base(f.name))
+		maySetVariables := len(users) > 0 && !setsNoVariables().MatchString(path.Base(f.name))
 		if maySetVariables && !isUncompared(c.Report.Results, f.name) && !f.isMovedAmong(files) {
 			names, line = f.changedVariables(variables)
 		}

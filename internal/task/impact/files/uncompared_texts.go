@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/pairing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/document"
@@ -18,7 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-var envoyType = regexp.MustCompile(`type\.googleapis\.com/envoy\.`)
+var envoyType = lazy.Regexp(`type\.googleapis\.com/envoy\.`)
 
 // compareUnevaluated reports the changes in files that were not evaluated, and in the resources that were not read. It
 // returns the absolute paths of the files in which it found something to compare.
@@ -124,7 +124,7 @@ func unevaluatedParts(s side.Side, f *workspace.File) ([]*textPart, []*meshObjec
 		t.kind = result.ReasonTemplate
 	case s.Workspace.PartlyTranslated(f):
 		t.kind = result.ReasonMeshObject
-	case meshAPI.Match(data), f.Rendering != nil && mayHaveResources && envoyType.Match(data):
+	case meshAPI().Match(data), f.Rendering != nil && mayHaveResources && envoyType().Match(data):
 		content, ok := readMesh(f.Name, data)
 		if !ok {
 			t.kind = result.ReasonMeshObject
@@ -139,7 +139,7 @@ func unevaluatedParts(s side.Side, f *workspace.File) ([]*textPart, []*meshObjec
 			texts = append(texts, &textPart{kind: result.ReasonUnreadResource, file: f.Name, data: data, digest: content.envoy})
 		}
 		return texts, content.objects, nil
-	case mayHaveResources && envoyType.Match(data):
+	case mayHaveResources && envoyType().Match(data):
 		t.kind = result.ReasonUnreadResource
 	default:
 		return nil, nil, nil
@@ -147,7 +147,7 @@ func unevaluatedParts(s side.Side, f *workspace.File) ([]*textPart, []*meshObjec
 	return []*textPart{t}, nil, nil
 }
 
-var valuesReference = regexp.MustCompile(`\.Values((\.\w+)*)`)
+var valuesReference = lazy.Regexp(`\.Values((\.\w+)*)`)
 
 // feedsTemplate reports whether a file has values for a Helm chart with Envoy templates. It then sets the digest to that
 // of the values which those templates name, so that a new image tag is not taken for a change to Envoy.
@@ -173,7 +173,7 @@ func feedsTemplate(s side.Side, values *textPart) bool {
 			continue
 		}
 
-		for _, match := range valuesReference.FindAllSubmatch(s.TemplateText(template.Name), -1) {
+		for _, match := range valuesReference().FindAllSubmatch(s.TemplateText(template.Name), -1) {
 			n := envoyjson.Descend(docs[0].Root, strings.FieldsFunc(string(match[1]), func(r rune) bool { return r == '.' })...)
 			if n.IsValid() {
 				values.digest += string(match[1]) + d.Digest(n)

@@ -7,11 +7,11 @@ import (
 	"maps"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -22,7 +22,7 @@ import (
 
 // neverConfiguration matches the base names of documents, images, compiled source code and the files of build tools. Scripts
 // and Dockerfiles are not among them, because they often write or choose a proxy's configuration.
-var neverConfiguration = regexp.MustCompile(`(?i)` +
+var neverConfiguration = lazy.Regexp(`(?i)` +
 	`\.(md|mdx|markdown|rst|adoc|pdf|html|css|png|jpe?g|gif|svg|ico|drawio|go|java|kt|rs|c|cc|cpp|h|cs|mk|lock)$|` +
 	`^(readme|licen[cs]e|notice|notes|changelog|authors|(code)?owners|(gnu)?makefile|justfile|requirements)(\.txt)?$|` +
 	`^(go\.(mod|sum)|package(-lock)?\.json|\.(git|docker)ignore|\.gitattributes|\.editorconfig)$`)
@@ -53,7 +53,7 @@ func (f changedFile) differs() bool {
 // their names. Between two directories, they are the files that the search skipped.
 func (c *Comparer) unreadFiles(names []string) (files []changedFile) {
 	add := func(oldName, newName string) {
-		if !neverConfiguration.MatchString(filepath.Base(cmp.Or(newName, oldName))) {
+		if !neverConfiguration().MatchString(filepath.Base(cmp.Or(newName, oldName))) {
 			files = append(files, readChanged(c.Old, c.New, oldName, newName))
 		}
 	}
@@ -120,13 +120,13 @@ func holdsConfiguration(f changedFile, loaded *workspace.File) bool {
 }
 
 // startsEnvoy matches a line that chooses Envoy's image or its arguments.
-var startsEnvoy = regexp.MustCompile(`envoyproxy/|\benvoy(:v?\d|["', ]+--?\w)|--(config-(path|yaml)|service-(cluster|node|zone))\b`)
+var startsEnvoy = lazy.Regexp(`envoyproxy/|\benvoy(:v?\d|["', ]+--?\w)|--(config-(path|yaml)|service-(cluster|node|zone))\b`)
 
 // bearsOnEnvoy reports whether the configuration names a file, or its changed lines start Envoy or name one of its files.
 func bearsOnEnvoy(f changedFile, loaded []*workspace.File) bool {
 	lines := changedLines(f.before, f.after)
 	mentions := func(text []byte, word string) bool { return word != "" && bytes.Contains(text, []byte(word)) }
-	return startsEnvoy.Match(lines) || slices.ContainsFunc(loaded, func(config *workspace.File) bool {
+	return startsEnvoy().Match(lines) || slices.ContainsFunc(loaded, func(config *workspace.File) bool {
 		if !side.IsConfiguration(config) && !config.Unevaluated() {
 			return false
 		}

@@ -2,9 +2,9 @@ package result
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 )
 
@@ -90,11 +90,11 @@ func (r Reason) WithAlias(alias string) Reason {
 	return r
 }
 
-var needsQuoting = regexp.MustCompile(`[^\pL\pN_./:@+-]`)
+var needsQuoting = lazy.Regexp(`[^\pL\pN_./:@+-]`)
 
 // ShellWord returns a name in a form that needs no quoting in a shell or in YAML.
 func ShellWord(name string) string {
-	return needsQuoting.ReplaceAllString(strings.NewReplacer(" > ", "/", "[", ".", "]", "").Replace(name), "_")
+	return needsQuoting().ReplaceAllString(strings.NewReplacer(" > ", "/", "[", ".", "]", "").Replace(name), "_")
 }
 
 // Group is equal for the reasons that one edit causes, and otherwise for those with one approval.

@@ -2,12 +2,12 @@ package routes
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
@@ -21,7 +21,7 @@ import (
 )
 
 // blackHole matches the names of clusters that are meant to lose their requests.
-var blackHole = regexp.MustCompile(`(?i)black[-_]?hole`)
+var blackHole = lazy.Regexp(`(?i)black[-_]?hole`)
 
 // targetLoss is what the requests for a target lose.
 type targetLoss struct {
@@ -71,7 +71,7 @@ func (c *Comparer) ReviewDeadRoutes() error {
 // namesUnseenCluster reports whether the input has only some of a proxy's clusters, and nothing shows that this one exists.
 func (t newTarget) namesUnseenCluster() bool {
 	p := t.proxies
-	if p.Old == nil || t.Cluster == "" || blackHole.MatchString(t.Cluster) {
+	if p.Old == nil || t.Cluster == "" || blackHole().MatchString(t.Cluster) {
 		return false
 	}
 	return p.New.Assignment(t.Cluster) == nil && !p.New.Lacks(t.Cluster) && len(p.Old.Senders(t.Cluster)) == 0
@@ -80,7 +80,7 @@ func (t newTarget) namesUnseenCluster() bool {
 // newLoss returns what a target loses, unless that is meant, uncertain, or reported for its cluster.
 func (c *Comparer) newLoss(t newTarget) (targetLoss, error) {
 	p := t.proxies.New
-	if blackHole.MatchString(t.Cluster) || mayExistElsewhere(t) {
+	if blackHole().MatchString(t.Cluster) || mayExistElsewhere(t) {
 		return targetLoss{}, nil
 	}
 

@@ -3,13 +3,13 @@ package routes
 import (
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/pairing"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/load/workspace"
@@ -44,7 +44,7 @@ func listenerFilesOf(s *side.Index, p *side.Proxy, listeners []*listener, pairs 
 		}
 	}
 
-	if files.lds != "" && variableLine.Match(s.TemplateText(files.lds)) {
+	if files.lds != "" && variableLine().Match(s.TemplateText(files.lds)) {
 		files.lds = ""
 	}
 	return files
@@ -82,7 +82,7 @@ func (c *Comparer) reviewEmptyLDS(l *listener, file string, kind diff.Kind) {
 }
 
 // variableLine matches a variable on a line of its own, which may stand for further listeners.
-var variableLine = regexp.MustCompile(`(?m)^\s*\$\{?\w+\}?\s*$`)
+var variableLine = lazy.Regexp(`(?m)^\s*\$\{?\w+\}?\s*$`)
 
 // readsAt reports whether a proxy's bootstrap names an LDS file by the absolute path at which it lies. That is no placeholder.
 func readsAt(s *side.Index, p *side.Proxy, file string) bool {
