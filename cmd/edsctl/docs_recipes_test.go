@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -28,6 +29,32 @@ func TestReadmeShowsItsAssignment(t *testing.T) {
 	const file = "testdata/example/shop/eds.yaml"
 	if !strings.Contains(textOf(t, "README.md"), "```yaml\n"+textOf(t, file)+"```\n") {
 		t.Errorf("no block of the README equals %s", file)
+	}
+}
+
+// TestReadmeSettings gives production a load of 1.7, which only its own limit forbids.
+func TestReadmeSettings(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+
+	settings := regexp.MustCompile("(?s)```yaml\n(exclude:.*?)```").FindStringSubmatch(textOf(t, "README.md"))
+	if settings == nil {
+		t.Fatal("the README shows no settings")
+	}
+
+	shell := &exampleShell{t: t, dir: t.TempDir(), bin: edsctlOnPath(t)}
+	if err := os.CopyFS(shell.dir, os.DirFS("../../testdata/example/repository")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(shell.dir, ".edsctl.yaml"), []byte(settings[1]), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	output := shell.run(`git init -q && git add . && git -c user.name=me -c user.email=me@example.com commit -qm shop &&
+		edsctl validate && edsctl edit eds/prod/cart.yaml set 192.0.2.1 weight=2 && edsctl diff --base HEAD`)
+	if !strings.Contains(output, "the limit is 1.5") {
+		t.Errorf("the gate did not apply the limit of production:\n%s", output)
 	}
 }
 
