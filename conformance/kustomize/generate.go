@@ -94,8 +94,18 @@ func (l *layer) finish() {
 			l.fields[field] = l.dir
 		}
 	}
+	switch labels := l.someLabels(); l.IntN(6) {
+	case 0:
+		l.fields["commonLabels"] = labels
+	case 1:
+		l.add("labels", fields{"pairs": labels})
+	case 2:
+		l.fields["generatorOptions"] = fields{"labels": labels}
+	}
 	l.write(pick(l.Rand, "kustomization.yaml", "kustomization.yml", "Kustomization"), encode(l.fields))
 }
+
+func (l *layer) someLabels() fields { return fields{"tier": pick(l.Rand, "a", "b")} }
 
 func (l *layer) addComponent() {
 	component := l.newLayer(l.dir + "part")
@@ -148,6 +158,9 @@ func (l *layer) define() {
 
 func (l *layer) addGenerator(o object, behavior string) {
 	generator := &layer{fields: fields{"name": o.name, "namespace": o.namespace, "behavior": behavior}}
+	if l.IntN(2) == 0 {
+		generator.fields["options"] = fields{"labels": l.someLabels()}
+	}
 	for _, key := range l.someKeys() {
 		switch l.IntN(5) {
 		case 0:
@@ -184,7 +197,11 @@ func (l *layer) change() {
 }
 
 func (l *layer) targetOf(o object) fields {
-	return pick(l.Rand, fields{"kind": o.kind, "name": o.name}, fields{"version": "v1", "kind": o.kind, "name": o.name + "|other"})
+	return pick(l.Rand,
+		fields{"kind": o.kind, "name": o.name},
+		fields{"version": "v1", "kind": o.kind, "name": o.name + "|other"},
+		fields{"kind": o.kind, "name": o.name, "labelSelector": pick(l.Rand, "tier=a", "tier != a", "tier", "!tier", "tier in (b, c)", "tier,tier notin (b)")},
+	)
 }
 
 // patchEntry has a patch inline or in a file.

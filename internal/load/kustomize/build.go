@@ -138,6 +138,7 @@ func (e *evaluation) addManifest(entry Entry) {
 	for _, source := range k8s.Objects(m.docs...) {
 		o := newObject(source.ID, Place{entry.Path, source.Span()})
 		o.Node = source.Node
+		o.addMetadata(k8s.Child(o.Node, "metadata"))
 
 		switch pod := podSpec(o.Kind, o.Node); {
 		case !e.spend(1):
@@ -147,7 +148,7 @@ func (e *evaluation) addManifest(entry Entry) {
 				e.setKeys(o, inlineKeys(entry.Path, o.ID, section, k8s.Child(o.Node, section)))
 			}
 		case k8s.Child(pod, "containers").IsValid():
-			o.Pods = append(o.Pods, pod)
+			o.workload = k8s.Value(o.Node)
 		case follow == nil || !follow(source):
 			continue
 		}
@@ -216,5 +217,5 @@ func (e *evaluation) finish() {
 	e.Manifests = grouping.Distinct(e.Manifests)
 	e.Removed = grouping.Distinct(e.Removed)
 	e.Problems = grouping.Distinct(e.Problems)
-	e.resolveMounts()
+	e.resolveContainers()
 }

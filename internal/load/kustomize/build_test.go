@@ -89,6 +89,8 @@ const (
 	component = "kind: Component\n"
 	mapHead   = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: m}\n"
 	target    = "target: {kind: ConfigMap, name: m}"
+
+	dropsLabelled = "patches: [{patch: '[{op: remove, path: /data/a}]', target: {labelSelector: 'a in (b, c)'}}]"
 )
 
 func base() files {
@@ -119,7 +121,12 @@ var keyTests = []struct {
 	}, "m: b=base/b c~=top/p.yaml:2"},
 	{"other target", files{"top/": onBase + "patches: [{patch: '[{op: remove, path: /data}]', target: {name: 'm.+'}}]"}, "m: a=base/a b=base/b"},
 	{"move", files{"top/": onBase + "patches: [{patch: '[{op: move, from: /data/a, path: /data/b}]', " + target + "}]"}, "m?: a=base/a b=base/b"},
-	{"label selector", files{"top/": onBase + "patches: [{patch: '[{op: remove, path: /data}]', target: {labelSelector: a=b}}]"}, "m?: a=base/a b=base/b"},
+	{"other label", files{"top/": onBase + dropsLabelled}, "m: a=base/a b=base/b"},
+	{"label", files{"mid/": onBase + "commonLabels: {a: b}", "top/": "resources: [../mid]\n" + dropsLabelled}, "m?: b=base/b"},
+	{"label of a generator", files{"top/": onBase + mergesA + "generatorOptions: {labels: {a: b}}\n" + dropsLabelled}, "m: b=base/b"},
+	{"unknown label", files{
+		"mid/": onBase + "transformers: ['{apiVersion: builtin, kind: LabelTransformer, labels: {a: b}}']", "top/": "resources: [../mid]\n" + dropsLabelled,
+	}, "m??: a=base/a b=base/b"},
 	{"remote base", files{"top/": "resources: ['https://example.invalid/base']\n" + mergesA}, "m+: a=top/a"},
 	{"absent secret", files{"top/": "secretGenerator: [{name: s, files: [key], envs: [x.env]}]"}, "s: key=top/kustomization.yaml:1"},
 	{"link", files{"top/Kustomization": "resources: [shared]", "top/shared": "-> ../base"}, "m: a=base/a b=base/b"},
@@ -196,18 +203,20 @@ func TestMounts(t *testing.T) {
 		"x/p.yaml": "- {op: add, path: /spec/template/spec/volumes/-, value: {name: z, configMap: {name: m}}}\n" +
 			"- {op: add, path: /spec/template/spec/containers/0/volumeMounts/-, value: {name: z, mountPath: /z}}",
 		"y/": onBase + "namePrefix: y-\npatches: [{path: p.yaml}]\nsecretGenerator: [{name: s}]",
-		"y/p.yaml": head + "   containers: [{name: c, volumeMounts: [{name: w, mountPath: /one}]}]\n" +
+		"y/p.yaml": head + "   containers: [{name: c, volumeMounts: [{name: w, mountPath: /one, subPath: null}]}]\n" +
 			"   volumes: [{name: w, projected: {sources: [{secret: {name: s, items: [{key: k, path: p}]}}]}}]",
 		"top/": "resources: [../x, ../y]",
 	})
 
 	var got []string
 	for _, o := range p.builds["top"].Objects {
-		for _, m := range o.Mounts {
-			got = append(got, fmt.Sprintf("%s %s %s[%s]", o.Name, m.Path, m.Object.Name, m.Key))
+		for _, c := range o.Containers {
+			for _, m := range c.Mounts() {
+				got = append(got, fmt.Sprintf("%s %s %s[%s]", o.Name, m.Path, m.Object.Name, m.Key))
+			}
 		}
 	}
-	if want := []string{"x-d /etc x-m[]", "x-d /one x-m[b]", "x-d /z x-m[]", "y-d /etc y-m[]", "y-d /one/p y-s[k]"}; !slices.Equal(got, want) {
+	if want := []string{"x-d /etc x-m[]", "x-d /one x-m[b]", "x-d /z x-m[]", "y-d /one/p y-s[k]", "y-d /etc y-m[]"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

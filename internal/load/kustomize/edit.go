@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
@@ -24,13 +25,14 @@ type Edit struct {
 	// Variable is the name of an entry of vars, which is a replacement of $(NAME) wherever that stands.
 	Variable string
 
-	mayRename bool // the name in a strategic merge patch replaces that of its target
+	pairs     []document.Node // the labels or annotations that it adds, if they are known
+	mayRename bool            // the name in a strategic merge patch replaces that of its target
 }
 
 // Means says how an edit is written.
 type Means int
 
-// The means of edits. A change of images is none.
+// The means of edits.
 const (
 	MergePatch Means = iota
 	JSONPatch
@@ -43,14 +45,17 @@ const (
 	Labels
 	Annotations
 	Replicas
+	// Image gives an image another name.
+	Image
 )
 
 // Selector selects objects. What it leaves empty matches all.
 type Selector struct {
 	k8s.ID
-	// Conditions are the labels and annotations by which it also selects. They are not evaluated.
+	// Conditions are the labels and annotations by which it also selects.
 	Conditions string
 
+	labels, annotations          string         // the two parts of Conditions
 	isExact                      bool           // it names one object, as a patch without a target does
 	group, kind, namespace, name *regexp.Regexp // nil if they match all
 }
@@ -58,8 +63,10 @@ type Selector struct {
 func selectorOf(n document.Node) Selector {
 	text := func(name string) string { return field(n, name).Text() }
 	s := Selector{
-		ID:         k8s.ID{Group: text("group"), Kind: text("kind"), Namespace: text("namespace"), Name: text("name")},
-		Conditions: strings.TrimSpace(text("labelSelector") + " " + text("annotationSelector")),
+		ID:          k8s.ID{Group: text("group"), Kind: text("kind"), Namespace: text("namespace"), Name: text("name")},
+		Conditions:  strings.TrimSpace(text("labelSelector") + " " + text("annotationSelector")),
+		labels:      text("labelSelector"),
+		annotations: text("annotationSelector"),
 	}
 	s.group, s.kind = wholePattern(s.Group), wholePattern(s.Kind)
 	s.namespace, s.name = wholePattern(s.Namespace), wholePattern(s.Name)
@@ -91,4 +98,22 @@ func (s Selector) Selects(o *Object) bool {
 func normal(id k8s.ID) k8s.ID {
 	id.Namespace = cmp.Or(id.Namespace, "default")
 	return id
+}
+
+var fieldPathStep = lazy.Regexp(`\[[^\]]*\]|(\\.|[^.\[])+`)
+
+// Steps splits the field path of a replacement, such as spec.containers.[name=envoy].args.0 or data.[eds.yaml]. "*" is any item.
+func Steps(fieldPath string) []string {
+	steps := fieldPathStep().FindAllString(fieldPath, -1)
+	for i, step := range steps {
+		step = strings.ReplaceAll(strings.Trim(step, `[]'"`), `\`, "")
+		if key, value, isCondition := strings.Cut(step, "="); isCondition {
+			step = "*"
+			if key == "name" && regexp.QuoteMeta(value) == value {
+				step = value
+			}
+		}
+		steps[i] = step
+	}
+	return steps
 }

@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -18,14 +19,15 @@ type generator struct {
 	at       Place
 	behavior string
 	keys     []*Key
+	options  []document.Node // those of all generators, and then its own
 }
 
 func (p *parser) readGenerators(root document.Node) {
 	for _, n := range items(root, "configMapGenerator") {
-		p.readGenerator(n, kindConfigMap)
+		p.readGenerator(root, n, kindConfigMap)
 	}
 	for _, n := range items(root, "secretGenerator") {
-		p.readGenerator(n, kindSecret)
+		p.readGenerator(root, n, kindSecret)
 	}
 	for _, n := range items(root, "generators") {
 		p.k.hasGaps = true
@@ -33,9 +35,10 @@ func (p *parser) readGenerators(root document.Node) {
 	}
 }
 
-func (p *parser) readGenerator(n document.Node, kind string) {
+func (p *parser) readGenerator(root, n document.Node, kind string) {
 	id := k8s.ID{Kind: kind, Namespace: field(n, "namespace").Text(), Name: field(n, "name").Text()}
 	g := generator{id: id, at: p.placeOf(n), behavior: field(n, "behavior").Text()}
+	g.options = []document.Node{field(root, "generatorOptions"), field(n, "options")}
 
 	for _, file := range append(items(n, "envs"), field(n, "env")) {
 		g.keys = append(g.keys, p.variableKeys(file, id)...)
@@ -93,8 +96,13 @@ func (p *parser) fileKey(source document.Node, owner k8s.ID) *Key {
 	return key
 }
 
-// ConfigMapFiles returns the files of each of the kustomization's own configMapGenerators.
-func (k *Kustomization) ConfigMapFiles() (groups [][]string) {
+// ConfigMapFiles returns the files of each configMapGenerator of the kustomization in a directory, if it has one.
+func (r *Reader) ConfigMapFiles(dir string) (groups [][]string) {
+	k := r.At(dir)
+	if k == nil {
+		return nil
+	}
+
 	for _, g := range k.generators {
 		var files []string
 		for _, key := range g.keys {
@@ -123,7 +131,7 @@ func (e *evaluation) generate(g generator) {
 	case len(found) > 1:
 		e.report(g.at, Conflict, "%s matches %d objects", g.id, len(found))
 	case len(found) == 1 && !changesEarlier:
-		e.report(g.at, Conflict, "%s exists already, so its behavior must be merge or replace", g.id)
+		e.report(g.at, e.refusal(), "%s exists already, so its behavior must be merge or replace", g.id)
 	case len(found) == 1 && g.behavior == "replace":
 		found[0].Edits = nil
 		found[0].IsPartial = false
@@ -131,14 +139,32 @@ func (e *evaluation) generate(g generator) {
 	case len(found) == 1:
 		e.setKeys(found[0], g.keys)
 	default:
-		if changesEarlier && !e.HasGaps {
-			e.report(g.at, Conflict, "%s does not exist, so its behavior cannot be %s", g.id, g.behavior)
+		if changesEarlier && !e.HasGaps && !slices.ContainsFunc(e.Maps(), mayBeRenamed) {
+			e.report(g.at, Invalid, "%s does not exist, so its behavior cannot be %s", g.id, g.behavior)
 		}
 		o := newObject(g.id, g.at)
 		o.IsPartial = g.behavior == "merge"
 		e.setKeys(o, g.keys)
 		e.add(o, g.at)
+		found = []*Object{o}
 	}
+
+	for _, options := range g.options {
+		found[0].addMetadata(options)
+	}
+}
+
+// refusal returns the kind of a problem that is certain, unless it only follows from an earlier one.
+func (e *evaluation) refusal() ProblemKind {
+	if len(e.Problems) > 0 {
+		return Conflict
+	}
+	return Invalid
+}
+
+// mayBeRenamed reports whether an edit that was not applied may have given an object another name.
+func mayBeRenamed(o *Object) bool {
+	return slices.ContainsFunc(o.Edits, func(edit *Edit) bool { return edit.Means == Plugin || len(edit.Paths) > 0 || edit.mayRename })
 }
 
 // setKeys adds keys to an object, in place of those with the same names.

@@ -176,7 +176,11 @@ func (p *parser) listOptional(names ...document.Node) {
 }
 
 func (p *parser) reportUnreadable(at document.Node, name string, err error) {
-	p.k.problems = append(p.k.problems, problemAt(p.placeOf(at), Unreadable, "%q cannot be read: %v", name, err))
+	problem := problemAt(p.placeOf(at), Unreadable, "%q cannot be read: %v", name, err)
+	if name != "" && errors.Is(err, fs.ErrNotExist) {
+		problem.Missing = p.resolve(name)
+	}
+	p.k.problems = append(p.k.problems, problem)
 }
 
 var (

@@ -2,41 +2,77 @@ package kustomize
 
 import (
 	"cmp"
-	"maps"
 	"path"
 	"slices"
-	"strconv"
+	"strings"
 
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
-// Mount is a place at which a container sees a ConfigMap or Secret, or one of its keys. It follows from the workload's manifest,
-// its strategic merge patches, and the items that JSON patches add.
+// Container is one of a workload, after the patches of its build.
+type Container struct {
+	Name, Image string
+	// Place is that of its entry in the workload's manifest, or else of the workload.
+	Place
+	IsInit bool
+	// Words are its command and its arguments. HasCommand is unset if the image supplies the former.
+	Words      []string
+	HasCommand bool
+	// IsKnown is set if no unapplied edit may change its image, its words or its volumes.
+	IsKnown bool
+	// Volumes are those that it mounts.
+	Volumes []Volume
+	// Offered has the ConfigMaps and Secrets in the volumes of its pod, whether or not it mounts them.
+	Offered []*Object
+}
+
+// Volume is a volume as one container mounts it.
+type Volume struct {
+	Name, Path string
+	Mounts     []Mount
+	// IsKnown is set if it has no other files than those of Mounts.
+	IsKnown bool
+}
+
+// Mount is a place at which a container sees a ConfigMap or Secret of the build, or one of its keys.
 type Mount struct {
-	Container string
 	// Path is the directory with all keys, or the file of Key.
 	Path   string
 	Object *Object
 	Key    string
 }
 
-// PodPath returns the fields that lead to the spec of the pods in a workload of some kind.
-func PodPath(kind string) []string {
-	switch kind {
-	case "Pod":
-		return []string{"spec"}
-	case "CronJob":
-		return []string{"spec", "jobTemplate", "spec", "template", "spec"}
+// Mounts returns those of all volumes.
+func (c *Container) Mounts() (all []Mount) {
+	for _, v := range c.Volumes {
+		all = append(all, v.Mounts...)
 	}
-	return []string{"spec", "template", "spec"}
+	return all
 }
 
-func podSpec(kind string, object document.Node) document.Node {
-	return k8s.Child(object, PodPath(kind)...)
+// Find returns the innermost volume around an absolute path, and the key that is there. Either may be nil.
+func (c *Container) Find(file string) (volume *Volume, key *Key) {
+	file = strings.Replace(path.Clean(file), "/..data/", "/", 1) // the link through which Kubernetes updates all keys at once
+	for i, v := range c.Volumes {
+		isAround := strings.HasPrefix(file+"/", strings.TrimSuffix(v.Path, "/")+"/")
+		if isAround && (volume == nil || len(v.Path) > len(volume.Path)) {
+			volume = &c.Volumes[i]
+		}
+	}
+	if volume == nil {
+		return nil, nil
+	}
+
+	for _, m := range volume.Mounts {
+		if m.Key == "" && m.Path == path.Dir(file) || m.Key != "" && m.Path == file {
+			key = cmp.Or(m.Object.Key(cmp.Or(m.Key, path.Base(file))), key)
+		}
+	}
+	return volume, key
 }
 
-func (e *evaluation) resolveMounts() {
+func (e *evaluation) resolveContainers() {
 	byName := map[k8s.ID][]*Object{}
 	for _, o := range e.Maps() {
 		for _, id := range o.ids {
@@ -48,7 +84,7 @@ func (e *evaluation) resolveMounts() {
 	}
 
 	for _, o := range e.Objects {
-		o.Mounts = o.mounts(func(kind, name string) *Object { return o.referent(byName, kind, name) })
+		o.Containers = o.containers(func(kind, name string) *Object { return o.referent(byName, kind, name) })
 	}
 }
 
@@ -71,114 +107,99 @@ func (o *Object) referent(byName map[k8s.ID][]*Object, kind, name string) *Objec
 	return found
 }
 
-// mountPoint is where a container has a volume.
-type mountPoint struct{ container, path string }
-
-// addition is a volume that a JSON patch adds, or a mount if it has a container.
-type addition struct {
-	container string
-	item      document.Node
-}
-
-// addToPods records what an operation adds to a list of volumes or mounts.
-func (o *Object) addToPods(op Operation) {
-	pod := PodPath(o.Kind)
-	if len(op.Path) <= len(pod) || !slices.Equal(op.Path[:len(pod)], pod) {
-		return
+func (o *Object) containers(referent func(kind, name string) *Object) (all []*Container) {
+	pod := at(o.workload, PodPath(o.Kind)...)
+	volumes := map[string]Volume{}
+	var offered []*Object
+	for _, value := range listAt(pod, "volumes") {
+		v := volumeOf(value, referent)
+		v.IsKnown = v.IsKnown && !o.hasUnknownMounts
+		volumes[v.Name] = v
+		offered = append(offered, grouping.Map(v.Mounts, func(m Mount) *Object { return m.Object })...)
 	}
 
-	container, steps := "", op.Path[len(pod):]
-	if len(steps) > 2 && steps[2] == "volumeMounts" {
-		containers := items(o.Pods[0], steps[0])
-		if i, err := strconv.Atoi(steps[1]); err == nil && 0 <= i && i < len(containers) {
-			container, steps = k8s.Text(containers[i], "name"), steps[2:]
-		}
-	}
-	if container == "" && steps[0] != "volumes" || len(steps) > 2 {
-		return
+	places := map[string]Place{}
+	for _, n := range items(podSpec(o.Kind, o.Node), "containers") {
+		places[k8s.Text(n, "name")] = Place{o.File, n.Span()}
 	}
 
-	added := []document.Node{op.Value}
-	if len(steps) == 1 {
-		added = k8s.Items(op.Value)
-	}
-	for _, item := range added {
-		o.additions = append(o.additions, addition{container, item})
-	}
-}
+	for _, list := range []string{"containers", "initContainers"} {
+		for _, value := range listAt(pod, list) {
+			c := &Container{Name: textAt(value, "name"), Image: imageName(textAt(value, "image")), IsInit: list != "containers", Offered: offered}
+			c.Place = cmp.Or(places[c.Name], o.Place)
+			c.Words = grouping.Map(slices.Concat(listAt(value, "command"), listAt(value, "args")), func(word any) string { return textAt(word) })
+			c.HasCommand = len(listAt(value, "command")) > 0
+			c.IsKnown = !o.hasUnknownMounts && !o.hasUnknownCommands
 
-// mounts returns those of a workload. As Kubernetes does, it merges volumes by name, and mounts by path.
-func (o *Object) mounts(referent func(kind, name string) *Object) (mounts []Mount) {
-	volumes := map[string]document.Node{}
-	points := map[mountPoint]document.Node{}
-	for _, pod := range o.Pods {
-		for _, volume := range items(pod, "volumes") {
-			mergeItem(volumes, k8s.Text(volume, "name"), volume)
-		}
-		for _, container := range items(pod, "initContainers", "containers") {
-			for _, mount := range items(container, "volumeMounts") {
-				mergeItem(points, mountPoint{k8s.Text(container, "name"), k8s.Text(mount, "mountPath")}, mount)
+			for _, mount := range listAt(value, "volumeMounts") {
+				c.Volumes = append(c.Volumes, volumes[textAt(mount, "name")].mountedBy(mount))
 			}
-		}
-	}
-
-	for _, added := range o.additions {
-		if added.container == "" {
-			volumes[k8s.Text(added.item, "name")] = added.item
-		} else {
-			points[mountPoint{added.container, k8s.Text(added.item, "mountPath")}] = added.item
-		}
-	}
-
-	inOrder := func(a, b mountPoint) int {
-		return cmp.Or(cmp.Compare(a.container, b.container), cmp.Compare(a.path, b.path))
-	}
-	for _, point := range slices.SortedFunc(maps.Keys(points), inOrder) {
-		subPath := k8s.Text(points[point], "subPath")
-		for _, m := range contentsOf(volumes[k8s.Text(points[point], "name")], referent) {
-			m.Container = point.container
-			switch {
-			case subPath == "":
-				m.Path = path.Join(point.path, m.Path)
-			case m.Key == "" || m.Path == subPath:
-				m.Path, m.Key = path.Clean(point.path), cmp.Or(m.Key, subPath)
-			default:
-				continue
+			if slices.ContainsFunc(c.Volumes, func(v Volume) bool { return !path.IsAbs(v.Path) || strings.ContainsAny(v.Path, "${") }) {
+				c.doubtVolumes() // one with a placeholder may be anywhere
 			}
-			mounts = append(mounts, m)
+			all = append(all, c)
 		}
 	}
-	return mounts
+	return all
 }
 
-func mergeItem[K comparable](all map[K]document.Node, key K, item document.Node) {
-	if k8s.Text(item, patchDirective) == "delete" {
-		delete(all, key)
-	} else {
-		all[key] = item
+func (c *Container) doubtVolumes() {
+	c.IsKnown = false
+	for i := range c.Volumes {
+		c.Volumes[i].IsKnown = false
 	}
 }
 
-// contentsOf returns what a volume holds, with paths that are relative to it.
-func contentsOf(volume document.Node, referent func(kind, name string) *Object) (contents []Mount) {
-	for _, source := range append(items(k8s.Child(volume, "projected"), "sources"), volume) {
-		kind, reference := kindConfigMap, k8s.Child(source, "configMap")
-		if !reference.IsValid() {
-			kind, reference = kindSecret, k8s.Child(source, "secret")
+// volumeOf returns what a volume holds, with paths that are relative to it.
+func volumeOf(value any, referent func(kind, name string) *Object) Volume {
+	v := Volume{Name: textAt(value, "name"), IsKnown: true}
+	sources := listAt(value, "projected", "sources")
+	if len(sources) == 0 {
+		sources = []any{value}
+	}
+
+	for _, source := range sources {
+		kind, reference := kindConfigMap, at(source, "configMap")
+		if reference == nil {
+			kind, reference = kindSecret, at(source, "secret")
 		}
 
-		o := referent(kind, cmp.Or(k8s.Text(reference, "name"), k8s.Text(reference, "secretName")))
+		// An object without keys is there for a controller to fill.
+		o := referent(kind, cmp.Or(textAt(reference, "name"), textAt(reference, "secretName")))
+		v.IsKnown = v.IsKnown && o != nil && len(o.keys) > 0 && !o.IsPartial && len(o.Unapplied()) == 0
 		if o == nil {
 			continue
 		}
 
-		selected := items(reference, "items")
+		selected := listAt(reference, "items")
 		if len(selected) == 0 {
-			contents = append(contents, Mount{Object: o})
+			v.Mounts = append(v.Mounts, Mount{Object: o})
 		}
 		for _, item := range selected {
-			contents = append(contents, Mount{Path: k8s.Text(item, "path"), Object: o, Key: k8s.Text(item, "key")})
+			v.Mounts = append(v.Mounts, Mount{Path: textAt(item, "path"), Object: o, Key: textAt(item, "key")})
+			v.IsKnown = v.IsKnown && !strings.ContainsAny(textAt(item, "path")+textAt(item, "key"), "${")
 		}
 	}
-	return contents
+	return v
+}
+
+// mountedBy returns the volume as an entry of volumeMounts shows it.
+func (v Volume) mountedBy(mount any) Volume {
+	subPath := path.Clean("/" + textAt(mount, "subPath"))
+	mounted := Volume{Name: textAt(mount, "name"), Path: path.Clean(textAt(mount, "mountPath"))}
+	mounted.IsKnown = v.IsKnown && at(mount, "subPathExpr") == nil && !strings.ContainsAny(subPath, "${")
+
+	for _, m := range v.Mounts {
+		inside, isInside := strings.CutPrefix(path.Join("/", m.Path)+"/", strings.TrimSuffix(subPath, "/")+"/")
+		switch {
+		case isInside:
+			m.Path = path.Join(mounted.Path, inside)
+		case m.Key == "":
+			m.Path, m.Key = mounted.Path, subPath[1:]
+		default:
+			continue
+		}
+		mounted.Mounts = append(mounted.Mounts, m)
+	}
+	return mounted
 }

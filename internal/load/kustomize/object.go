@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -31,30 +32,33 @@ type Object struct {
 	Place
 	// Node is the object as its manifest has it. It is invalid for a generated one.
 	Node document.Node
-	// Edits may change the object, but were not applied, or only to its Mounts.
+	// Edits may change the object, but were not applied, or only to its Containers.
 	Edits []*Edit
 	// IsPartial is set if it changes an object that is unknown, such as one of a remote base, and so may have more keys.
 	IsPartial bool
-	// Pods has the spec of a workload's pods, and then that in each of its strategic merge patches.
-	Pods []document.Node
-	// Mounts are the ConfigMaps and Secrets of the build that a workload's containers see.
-	Mounts []Mount
+	// HasUnknownLabels is set if an edit that was not applied may change its labels or annotations.
+	HasUnknownLabels bool
+	// Containers are those of a workload.
+	Containers []*Container
 
-	ids       []k8s.ID   // all that it has had, by any of which a generator or patch finds it
-	additions []addition // to its volumes and mounts
-	keys      map[slot]*Key
+	ids      []k8s.ID // all that it has had, by any of which a generator or patch finds it
+	keys     map[slot]*Key
+	metadata map[string]any // its labels and annotations
+	workload any            // the value of a workload, with the patches so far
+
+	hasUnknownMounts, hasUnknownCommands bool
 }
 
-func newObject(id k8s.ID, at Place) *Object { return &Object{ID: id, Place: at, ids: []k8s.ID{id}} }
+func newObject(id k8s.ID, at Place) *Object {
+	return &Object{ID: id, Place: at, ids: []k8s.ID{id}, metadata: map[string]any{}}
+}
 
 // clone returns a copy for a build that includes the object's.
 func (o *Object) clone() *Object {
 	c := *o
 	c.ids = slices.Clip(c.ids)
 	c.Edits = slices.Clip(c.Edits)
-	c.Pods = slices.Clip(c.Pods)
-	c.additions = slices.Clip(c.additions)
-	c.Mounts = nil
+	c.Containers = nil
 	return &c
 }
 
@@ -65,6 +69,17 @@ func holdsKeys(id k8s.ID) bool { return id.Is("", kindConfigMap, kindSecret) }
 
 // HoldsKeys reports whether the object is a ConfigMap or Secret.
 func (o *Object) HoldsKeys() bool { return holdsKeys(o.ID) }
+
+// Unapplied returns the patches, replacements and plugins that may change the keys, but were not applied.
+func (o *Object) Unapplied() []*Edit {
+	return slices.DeleteFunc(slices.Clone(o.Edits), func(edit *Edit) bool {
+		switch edit.Means {
+		case MergePatch, JSONPatch, Plugin:
+			return false
+		}
+		return !slices.ContainsFunc(edit.Paths, func(path string) bool { return !strings.HasPrefix(strings.TrimPrefix(path, "."), "metadata") })
+	})
+}
 
 // Key returns the key with a name, or nil.
 func (o *Object) Key(name string) *Key {

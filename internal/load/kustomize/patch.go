@@ -16,7 +16,10 @@ func (e *evaluation) apply(edit *Edit) {
 			return
 		}
 
-		switch {
+		switch matches, isKnown := o.isSelected(edit.Target); {
+		case !isKnown:
+			o.record(edit)
+		case !matches:
 		case edit.Means == Namespace:
 			e.rename(o, cmp.Or(edit.Node.Text(), o.Namespace), o.Name)
 		case edit.Means == Prefix:
@@ -25,15 +28,34 @@ func (e *evaluation) apply(edit *Edit) {
 		case edit.Means == Suffix:
 			o.Affixes += edit.Node.Text()
 			e.rename(o, o.Namespace, o.Name+edit.Node.Text())
-		case edit.Target.Conditions != "":
-			o.Edits = append(o.Edits, edit)
+		case edit.Means == Image:
+			o.renameImage(edit.Node)
 		case edit.Means == MergePatch:
 			e.merge(o, edit)
 		case edit.Means == JSONPatch:
 			e.operate(o, edit)
 		default:
-			o.Edits = append(o.Edits, edit)
+			o.record(edit)
 		}
+	}
+}
+
+// record keeps an edit that is not applied, or only to the labels and annotations.
+func (o *Object) record(edit *Edit) {
+	o.Edits = append(o.Edits, edit)
+	switch edit.Means {
+	case Labels, Annotations:
+		name := map[Means]string{Labels: fieldLabels, Annotations: fieldAnnotations}[edit.Means]
+		o.HasUnknownLabels = o.HasUnknownLabels || edit.pairs == nil
+		for _, pairs := range edit.pairs {
+			o.addPairs(name, pairs)
+		}
+	case Replacement:
+		for _, path := range edit.Paths {
+			o.doubt(Steps(path))
+		}
+	case MergePatch, JSONPatch, Plugin:
+		o.doubt(nil)
 	}
 }
 
@@ -73,11 +95,12 @@ func (e *evaluation) merge(o *Object, edit *Edit) {
 		e.rename(o, o.Namespace, patch.Name)
 	}
 
+	o.addMetadata(k8s.Child(patch.Node, "metadata"))
+	if o.IsWorkload() {
+		o.workload = merged(o.workload, k8s.Value(patch.Node))
+	}
 	if !o.HoldsKeys() {
 		o.Edits = append(o.Edits, edit)
-		if pod := podSpec(o.Kind, patch.Node); pod.IsValid() {
-			o.Pods = append(o.Pods, pod)
-		}
 		return
 	}
 
@@ -149,13 +172,16 @@ func (e *evaluation) applyOperation(o *Object, edit *Edit, op Operation) bool {
 	switch {
 	case op.Op == "test":
 	case len(op.Path) == 0:
+		o.doubt(nil)
 		return false
 	case isSet && slices.Equal(op.Path, []string{"metadata", "name"}):
 		e.rename(o, o.Namespace, op.Value.Text())
 	case isSet && slices.Equal(op.Path, []string{"metadata", "namespace"}):
 		e.rename(o, op.Value.Text(), o.Name)
-	case op.Op == "add" && len(o.Pods) > 0:
-		o.addToPods(op)
+	case op.Path[0] == "metadata" && !isOfKeys(op.From):
+		o.metadata, _ = o.operated(o.metadata, op, op.Path[1:]).(map[string]any)
+	case o.IsWorkload():
+		o.workload = o.operated(o.workload, op, op.Path)
 	case !o.HoldsKeys(), !isOfKeys(op.Path) && !isOfKeys(op.From):
 	case !isSet && op.Op != "remove", len(op.Path) > 2:
 		return false

@@ -19,6 +19,7 @@ type Problem struct {
 	Place
 	Kind    ProblemKind
 	Message string
+	Missing string // the listed path, if the problem is that it does not exist
 }
 
 // ProblemKind says why a build cannot be evaluated in full.
@@ -26,7 +27,7 @@ type ProblemKind int
 
 // The kinds of problems.
 const (
-	// Invalid is a kustomization that does not parse, or has a field of the wrong type.
+	// Invalid is a kustomization that does not parse, has a field of the wrong type, or a generator with the wrong behavior.
 	Invalid ProblemKind = iota
 	// Cycle is a kustomization that includes itself.
 	Cycle

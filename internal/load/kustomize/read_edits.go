@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
@@ -13,7 +14,11 @@ import (
 func (p *parser) readEdits(root document.Node) {
 	addField := func(means Means, name string) {
 		if n := field(root, name); n.IsValid() {
-			p.addEdit(&Edit{Place: p.placeOf(n), Means: means, Node: n})
+			pairs := []document.Node{n}
+			if n.Kind() == document.Sequence {
+				pairs = grouping.Map(k8s.Items(n), func(entry document.Node) document.Node { return field(entry, "pairs") })
+			}
+			p.addEdit(&Edit{Place: p.placeOf(n), Means: means, Node: n, pairs: pairs})
 		}
 	}
 
@@ -35,6 +40,9 @@ func (p *parser) readEdits(root document.Node) {
 	for _, n := range items(root, "replicas") {
 		p.addEdit(&Edit{Place: p.placeOf(n), Means: Replicas, Target: selectorOf(n), Node: n})
 	}
+	for _, n := range items(root, "images") {
+		p.readImage(n)
+	}
 	for _, n := range items(root, "replacements") {
 		p.readReplacements(n)
 	}
@@ -51,6 +59,12 @@ func (p *parser) readEdits(root document.Node) {
 const defaultFieldPath = "metadata.name"
 
 func (p *parser) addEdit(e *Edit) { p.k.Edits = append(p.k.Edits, e) }
+
+func (p *parser) readImage(entry document.Node) {
+	if field(entry, "newName").IsValid() {
+		p.addEdit(&Edit{Place: p.placeOf(entry), Means: Image, Node: entry})
+	}
+}
 
 // isInline tells a YAML text from a path, in the fields that take either.
 func isInline(n document.Node) bool { return strings.ContainsAny(n.Text(), "\n{") }
@@ -197,6 +211,7 @@ func (p *parser) readTransformer(n document.Node) {
 
 	switch kind {
 	case "ImageTagTransformer":
+		p.readImage(field(n, "imageTag"))
 	case "LabelTransformer":
 		add(Labels)
 	case "AnnotationsTransformer":

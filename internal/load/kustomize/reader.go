@@ -1,8 +1,8 @@
 // Package kustomize reads kustomizations, and works out the ConfigMaps and Secrets that each builds.
 //
 // Kustomize's own library does not serve here. It runs git and HTTP for a stranger's file, and does not say from which file a key
-// came. This package fetches and runs nothing, and reads nothing outside the checkout. It applies generators, names, namespaces and
-// patches of whole keys. Any other edit is recorded on the objects that it may change.
+// came. This package fetches and runs nothing, and reads nothing outside the checkout. It applies generators, names, namespaces, and
+// patches of whole keys and of workloads. Any other edit is recorded on the objects that it may change.
 //
 // All paths that it returns are absolute, and have no symbolic links unless their comment says so.
 package kustomize
@@ -97,6 +97,13 @@ func (r *Reader) Builds(files []string) (builds []*Build) {
 		}
 	}
 	return builds
+}
+
+// Rendered returns the build that has the objects in the output of a command.
+func (r *Reader) Rendered(name string, output []byte) *Build {
+	docs, err := k8s.Parse(output, document.Limits{})
+	r.manifests[name] = manifest{docs, err}
+	return r.Build(&Kustomization{File: name, resources: []Entry{{Path: name}}})
 }
 
 var (

@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
 // This file describes what a kustomization does to proxies and meshes beyond what edsctl evaluates. A change needs a rendering if
@@ -29,7 +28,8 @@ const (
 	ofOther subject = iota
 	ofMeshObject
 	ofProxy
-	ofKey // a file with configuration, under the name of its key
+	ofKey    // a file with configuration, under the name of its key
+	ofOrigin // the file of a key, or one whose key an overlay replaces
 )
 
 func (e *effect) add(file string, lines ...string) {
@@ -86,10 +86,12 @@ func (s *survey) addObjects(all effects) {
 		switch containers := s.proxyContainers(o); {
 		case len(containers) > 0:
 			all.add(s.describeProxy(o, containers))
-			for _, m := range o.Mounts {
-				isMounted[m.Object] = isMounted[m.Object] || slices.Contains(containers, m.Container)
+			for _, c := range containers {
+				for _, m := range c.Mounts() {
+					isMounted[m.Object] = true
+				}
 			}
-		case len(o.Pods) == 0 && !o.HoldsKeys() && s.isRelevantNode(o.Node):
+		case !o.IsWorkload() && !o.HoldsKeys() && s.isRelevantNode(o.Node):
 			e := effect{subject: ofMeshObject, lines: []string{o.ID.String()}}
 			s.addEdits(&e, o, meshFields())
 			all.add(e)
@@ -99,6 +101,14 @@ func (s *survey) addObjects(all effects) {
 	for _, o := range s.maps {
 		if isMounted[o] || s.isRelevantMap(o) {
 			all.add(s.describeMap(o))
+			for _, key := range o.Keys() {
+				all.add(originOf(key, "deployed"))
+				for inner := key.Replaces; inner != nil; inner = inner.Replaces {
+					e := originOf(inner, "replaced")
+					e.files = []string{key.File}
+					all.add(e)
+				}
+			}
 		}
 		for _, key := range o.Keys() {
 			for ; key != nil; key = key.Replaces {
@@ -108,6 +118,15 @@ func (s *survey) addObjects(all effects) {
 			}
 		}
 	}
+}
+
+func originOf(key *kustomize.Key, state string) effect {
+	return effect{subject: ofOrigin, lines: []string{key.Name, key.File, state}}
+}
+
+// fallsBack reports whether a build deploys a key that it replaced when it had an earlier effect.
+func (all effects) fallsBack(earlier effect) bool {
+	return earlier.lines[2] == "replaced" && all.has(earlier.lines[0]+"\n"+earlier.lines[1]+"\ndeployed")
 }
 
 func meshFields() watch {
@@ -134,30 +153,15 @@ func (v *version) isRelevantMap(o *kustomize.Object) bool {
 	})
 }
 
-// proxyContainers returns the names of the containers that mount a proxy's configuration, and of an Envoy beside them, for which
-// they may prepare it.
-func (s *survey) proxyContainers(o *kustomize.Object) (names []string) {
-	for _, m := range o.Mounts {
-		if s.isRelevantMap(m.Object) {
-			names = append(names, m.Container)
-		}
+// proxyContainers returns those that mount a proxy's configuration, and an Envoy beside them, for which they may prepare it.
+func (s *survey) proxyContainers(o *kustomize.Object) []*kustomize.Container {
+	isReader := func(c *kustomize.Container) bool {
+		return slices.ContainsFunc(c.Mounts(), func(m kustomize.Mount) bool { return s.isRelevantMap(m.Object) })
 	}
-
-	hasConfiguration := len(names) > 0 || len(o.Pods) > 0 && s.isRelevantNode(o.Node)
-	for _, container := range containersOf(o) {
-		isEnvoy := strings.Contains(k8s.Text(container, "name")+k8s.Text(container, "image"), "envoy")
-		if hasConfiguration && isEnvoy {
-			names = append(names, k8s.Text(container, "name"))
-		}
+	if !o.IsWorkload() || !slices.ContainsFunc(o.Containers, isReader) && !s.isRelevantNode(o.Node) {
+		return nil
 	}
-	return grouping.Distinct(names)
-}
-
-func containersOf(o *kustomize.Object) (all []document.Node) {
-	for _, pod := range o.Pods {
-		all = slices.Concat(all, k8s.Items(k8s.Child(pod, "initContainers")), k8s.Items(k8s.Child(pod, "containers")))
-	}
-	return all
+	return slices.DeleteFunc(slices.Clone(o.Containers), func(c *kustomize.Container) bool { return !isReader(c) && !strings.Contains(c.Name+c.Image, "envoy") })
 }
 
 // containerFields returns the paths of a field in some containers of a workload.
@@ -191,23 +195,21 @@ func captures(pattern *regexp.Regexp, lines []string) []string {
 }
 
 // describeProxy describes the mounts and arguments of a workload, with the variables that these use.
-func (s *survey) describeProxy(o *kustomize.Object, containers []string) effect {
-	var volumes []string
-	for _, container := range containersOf(o) {
-		for _, mount := range k8s.Items(k8s.Child(container, "volumeMounts")) {
-			if slices.Contains(containers, k8s.Text(container, "name")) {
-				volumes = append(volumes, k8s.Text(mount, "name"))
+func (s *survey) describeProxy(o *kustomize.Object, proxies []*kustomize.Container) effect {
+	e := effect{subject: ofProxy, lines: []string{o.Kind + " " + o.FirstID().Name}}
+	var containers, volumes []string
+	for _, c := range proxies {
+		containers = append(containers, c.Name)
+		volumes = append(volumes, grouping.Map(c.Volumes, func(v kustomize.Volume) string { return v.Name })...)
+		for _, m := range c.Mounts() {
+			e.add(m.Object.File, fmt.Sprint(c.Name, " has ", m.Object.FirstID().Name, " at ", m.Path))
+			if m.Object.Namespace != o.Namespace {
+				e.add(m.Object.File, "from the namespace "+m.Object.Namespace)
 			}
 		}
 	}
-
-	e := effect{subject: ofProxy, lines: []string{o.Kind + " " + o.FirstID().Name}}
+	slices.Sort(e.lines) // a patch reorders the containers
 	s.addFields(&e, o, startFields(o.Kind, containers, volumes))
-	for _, m := range o.Mounts {
-		if slices.Contains(containers, m.Container) {
-			e.add(m.Object.File, fmt.Sprint(m.Container, " has ", m.Object.FirstID().Name, " at ", m.Path))
-		}
-	}
 
 	variables := captures(variableUse(), e.lines)
 	if len(variables) == 0 {
@@ -282,10 +284,16 @@ func (s *survey) addEditsOnce(e *effect, o *kustomize.Object, w watch) {
 		return
 	}
 
-	labels := watch{{"metadata", "labels"}, {"metadata", "annotations"}}
-	e.add(o.File, labels.values(nil, o.Node)...)
+	var labels effect
+	w = watch{{"metadata", "labels"}, {"metadata", "annotations"}}
+	labels.add(o.File, w.values(nil, o.Node)...)
 	for _, edit := range o.Edits {
-		s.addEdit(e, o, edit, labels)
+		s.addEdit(&labels, o, edit, w)
+	}
+
+	e.files = slices.Concat(e.files, labels.files, []string{o.File})
+	if o.HasUnknownLabels || o.IsPartial { // otherwise the build has only the edits that select the object
+		e.lines = append(e.lines, labels.lines...)
 	}
 }
 
@@ -312,7 +320,7 @@ func (s *survey) addEdit(e *effect, o *kustomize.Object, edit *kustomize.Edit, w
 func (s *survey) mayReplace(o *kustomize.Object, edit *kustomize.Edit, w watch) bool {
 	if edit.Variable == "" {
 		w = append(slices.Clip(w), []string{"metadata", "name"}, []string{"metadata", "namespace"})
-		return slices.ContainsFunc(edit.Paths, func(path string) bool { return w.touches(stepsOf(path)) })
+		return slices.ContainsFunc(edit.Paths, func(path string) bool { return w.touches(kustomize.Steps(path)) })
 	}
 
 	texts := w.values(nil, o.Node)
@@ -334,7 +342,7 @@ func (s *survey) addSource(e *effect, edit *kustomize.Edit) {
 	}
 	s.following[edit] = true
 
-	path := stepsOf(edit.SourcePath)
+	path := kustomize.Steps(edit.SourcePath)
 	for _, o := range s.build.Objects {
 		if !edit.Source.Selects(o) {
 			continue
@@ -392,7 +400,7 @@ func (s *survey) describeStray(edit *kustomize.Edit) (e effect) {
 	if s.isRelevantNode(edit.Node) || s.relevant([]byte("kind: "+edit.Target.Kind)) {
 		w = slices.Concat(w, meshFields())
 	}
-	s.addEdits(&e, &kustomize.Object{Edits: []*kustomize.Edit{edit}}, w)
+	s.addEdits(&e, &kustomize.Object{IsPartial: true, Edits: []*kustomize.Edit{edit}}, w)
 	if len(e.lines) > 0 {
 		e.lines = append(e.lines, edit.Target.String())
 	}

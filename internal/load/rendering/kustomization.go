@@ -1,12 +1,6 @@
 package rendering
 
-import (
-	"path/filepath"
-
-	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/load/kustomize"
-	"github.com/edsctl/edsctl/internal/read/input"
-)
+import "github.com/edsctl/edsctl/internal/load/kustomize"
 
 // readKustomization fills in a bundle, and reports whether its directory holds a kustomization.
 func (c *Catalog) readKustomization(b *bundle) bool {
@@ -28,20 +22,4 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 		b.remoteProxy = b.remoteProxy || proxyChart().MatchString(chart.Name+chart.Repository)
 	}
 	return true
-}
-
-// GeneratorFiles returns the files of each configMapGenerator, if a directory has a kustomization. They are named from dir.
-func GeneratorFiles(tree input.Tree, dir string) (groups [][]string) {
-	k := NewCatalog(tree, "", nil).kustomizations.At(dir)
-	if k == nil {
-		return nil
-	}
-
-	for _, paths := range k.ConfigMapFiles() {
-		groups = append(groups, grouping.Map(paths, func(path string) string {
-			inside, _ := filepath.Rel(k.Dir, path) // both are absolute
-			return filepath.Join(dir, inside)
-		}))
-	}
-	return groups
 }

@@ -146,7 +146,7 @@ func (a *Advisor) changedEffects(was, now effects) (changed []effect) {
 			hasNewFile[e.lines[0]] = true
 		}
 		isCopy := (was == nil || e.subject == ofProxy) && !was.has(text) && a.before.hasEffect(text)
-		if !was.has(text) && !isCopy && e.subject != ofKey {
+		if !was.has(text) && !isCopy && e.subject != ofKey && e.subject != ofOrigin {
 			changed = append(changed, e)
 		}
 	}
@@ -155,6 +155,9 @@ func (a *Advisor) changedEffects(was, now effects) (changed []effect) {
 		// A file that remains, but is no longer its key, was probably meant to be.
 		if e.subject == ofKey && (hasNewFile[e.lines[0]] || !a.after.catalog.isFile(e.files[0])) {
 			isHarmless = true
+		}
+		if e.subject == ofOrigin {
+			isHarmless = !now.fallsBack(e)
 		}
 		if !now.has(text) && !isHarmless {
 			changed = append(changed, e)

@@ -3,7 +3,6 @@ package rendering
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -89,24 +88,6 @@ func (w watch) operations(edit *kustomize.Edit) (lines []string) {
 		}
 	}
 	return lines
-}
-
-var fieldPathStep = regexp.MustCompile(`\[[^\]]*\]|(\\.|[^.\[])+`)
-
-// stepsOf splits the field path of a replacement, such as spec.containers.[name=envoy].args.0 or data.[eds.yaml].
-func stepsOf(fieldPath string) []string {
-	steps := fieldPathStep.FindAllString(fieldPath, -1)
-	for i, step := range steps {
-		step = strings.ReplaceAll(strings.Trim(step, `[]'"`), `\`, "")
-		if key, value, isCondition := strings.Cut(step, "="); isCondition {
-			step = anyStep
-			if key == "name" && regexp.QuoteMeta(value) == value {
-				step = value
-			}
-		}
-		steps[i] = step
-	}
-	return steps
 }
 
 func encode(n document.Node) string {

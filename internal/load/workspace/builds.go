@@ -28,6 +28,7 @@ type builds struct {
 	named   map[string]bool        // the real paths of the arguments, and of the builds that are declared
 	all     []*kustomize.Build
 	proxies []*BuiltProxy
+	maps    map[*kustomize.Object]*builtMap
 	keys    map[keyPlace]*builtKey
 	inline  map[string][]*builtKey    // by real path
 	harmed  map[findingPlace][]string // the builds that have each error
@@ -48,6 +49,8 @@ type BuiltProxy struct {
 	Object, FirstName string
 	// IsSelected is set if an input is its kustomization or one of its files.
 	IsSelected bool
+	// IsIncluded is set if its own build is deployed only through others, whatever those with the same keys are.
+	IsIncluded bool
 
 	build     *kustomize.Build
 	unapplied []*kustomize.Edit
@@ -56,14 +59,14 @@ type BuiltProxy struct {
 
 // keyGroup is the keys of a proxy. The builds that have the same ones share it, so that it is loaded once.
 type keyGroup struct {
-	builds       *builds
-	signature    string
-	keys         []*builtKey            // that are read, even if nothing refers to them
-	byName       map[string][]*builtKey // all that a path may mean, from the likeliest ConfigMap
-	byPath       map[string]*builtKey   // those whose mounts are known
-	mounted      map[string]bool        // the directories that have no other files
-	removed      map[string]bool        // the names of keys that an overlay has removed
-	hasBootstrap bool
+	builds                       *builds
+	signature                    string
+	keys                         []*builtKey                  // that are read, even if nothing refers to them
+	byName                       map[string][]*builtKey       // all that a path may mean, from the likeliest ConfigMap
+	byKey                        map[*kustomize.Key]*builtKey // the same, for the keys of containers
+	containers                   []*kustomize.Container       // those of the first build that mount the bootstrap
+	removed                      map[string]bool              // the names of keys that an overlay has removed
+	hasBootstrap, startsDirectly bool
 
 	dirs []string // of the builds that no other includes, or else of all
 	// IsDeployed is unset if only builds that others include have the keys, and the user has named none of them.
@@ -75,7 +78,7 @@ type keyGroup struct {
 
 // findBuilds evaluates the kustomizations of the project, and loads the proxies that use any of the inputs.
 func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*input.File) *builds {
-	b := &builds{w: w, inputs: map[string]*input.File{}, keys: map[keyPlace]*builtKey{}, groups: map[string]*keyGroup{}, isBuilt: map[string]bool{}, inline: map[string][]*builtKey{}}
+	b := &builds{w: w, inputs: map[string]*input.File{}, maps: map[*kustomize.Object]*builtMap{}, keys: map[keyPlace]*builtKey{}, groups: map[string]*keyGroup{}, isBuilt: map[string]bool{}, inline: map[string][]*builtKey{}}
 	inputs = slices.DeleteFunc(slices.Clone(inputs), func(in *input.File) bool { return !w.isFileInput(in.Name) })
 
 	b.reader = kustomize.NewReader(kustomize.Options{Tree: w.config.Input.Tree, Checkout: w.checkoutOfBuild, MaxBytes: w.config.Input.MaxBytes})
@@ -141,34 +144,36 @@ func (b *builds) addProxies(build *kustomize.Build) {
 			continue
 		}
 
-		visible, mounts := maps.around(m)
+		visible := b.around(m, maps)
 		for _, other := range visible {
 			isTaken[other] = true
 		}
-		b.addProxy(&BuiltProxy{Object: m.ID.String(), FirstName: m.FirstID().Name, build: build}, visible, mounts)
+		b.addProxy(build, visible)
 	}
 
 	served := slices.DeleteFunc(slices.Clone(maps.all), func(m *builtMap) bool { return isTaken[m] || !m.hasConfiguration })
 	for _, together := range grouping.By(served, func(m *builtMap) string { return m.Namespace + "/" + m.Affixes }) {
-		b.addProxy(&BuiltProxy{Object: together[0].ID.String(), FirstName: together[0].FirstID().Name, build: build}, together, nil)
+		b.addProxy(build, together)
 	}
 }
 
-func (b *builds) addProxy(p *BuiltProxy, maps []*builtMap, mounts []kustomize.Mount) {
-	g := b.newGroup(p.build, maps, mounts)
+func (b *builds) addProxy(build *kustomize.Build, maps []*builtMap) {
+	g := b.newGroup(build, maps)
 	if known := b.groups[g.signature]; known != nil {
 		g = known
 	}
 	b.groups[g.signature] = g
-	p.Dir, p.keyGroup = b.dirName(p.build), g
+
+	p := &BuiltProxy{Dir: b.dirName(build), Object: maps[0].ID.String(), FirstName: maps[0].FirstID().Name, build: build, keyGroup: g}
 	b.proxies = append(b.proxies, p)
 	for _, m := range maps {
 		if m.hasConfiguration {
-			p.unapplied = append(p.unapplied, unappliedEdits(m.Object)...)
+			p.unapplied = append(p.unapplied, m.Unapplied()...)
 		}
 	}
 
-	isDeployed := !p.build.IsIncluded || b.named[p.build.Dir] || b.named[p.build.File]
+	isDeployed := b.isDeployed(build)
+	p.IsIncluded = !isDeployed
 	if isDeployed && !g.IsDeployed {
 		g.IsDeployed, g.dirs = true, nil
 	}
@@ -176,6 +181,10 @@ func (b *builds) addProxy(p *BuiltProxy, maps []*builtMap, mounts []kustomize.Mo
 		g.dirs = append(g.dirs, p.Dir)
 	}
 	g.isWhole = g.isWhole || b.isInput(p.build)
+}
+
+func (b *builds) isDeployed(build *kustomize.Build) bool {
+	return !build.IsIncluded || b.named[build.Dir] || b.named[build.File]
 }
 
 func (b *builds) isInput(build *kustomize.Build) bool {
@@ -186,16 +195,16 @@ func (b *builds) dirName(build *kustomize.Build) string {
 	return path.Dir(filepath.ToSlash(b.nameOf(build.File)))
 }
 
-func (b *builds) newGroup(build *kustomize.Build, maps []*builtMap, mounts []kustomize.Mount) *keyGroup {
-	g := &keyGroup{builds: b, byName: map[string][]*builtKey{}, byPath: map[string]*builtKey{}, mounted: map[string]bool{}, hasBootstrap: maps[0].hasBootstrap}
+func (b *builds) newGroup(build *kustomize.Build, maps []*builtMap) *keyGroup {
+	g := &keyGroup{builds: b, byName: map[string][]*builtKey{}, byKey: map[*kustomize.Key]*builtKey{}}
+	g.containers, g.hasBootstrap, g.startsDirectly = maps[0].containers, maps[0].hasBootstrap, maps[0].startsDirectly()
 	g.removed = grouping.Set(build.Removed, func(key *kustomize.Key) string { return key.Name })
 
 	var signature strings.Builder
-	byObject := map[*kustomize.Object]*builtMap{}
 	for _, m := range maps {
-		byObject[m.Object] = m
 		for _, key := range m.keys {
 			g.byName[key.Name] = append(g.byName[key.Name], key)
+			g.byKey[m.Key(key.Name)] = key
 			if m.hasConfiguration {
 				g.keys = append(g.keys, key)
 			}
@@ -204,19 +213,13 @@ func (b *builds) newGroup(build *kustomize.Build, maps []*builtMap, mounts []kus
 		signature.WriteString("\n")
 	}
 
-	for _, mount := range mounts {
-		m := byObject[mount.Object]
-		if m == nil {
-			continue
-		}
-
-		fmt.Fprintln(&signature, mount.Path, mount.Key, slices.Index(maps, m))
-		g.mounted[mount.Path] = mount.Key == "" && !m.IsPartial && len(unappliedEdits(m.Object)) == 0
-		for _, key := range m.keys {
-			if mount.Key == "" {
-				g.byPath[path.Join(mount.Path, key.Name)] = key
-			} else if mount.Key == key.Name {
-				g.byPath[mount.Path] = key
+	for _, c := range g.containers {
+		file, isDirect := bootstrapPath(c)
+		fmt.Fprintln(&signature, c.Name, file, isDirect)
+		for _, v := range c.Volumes {
+			fmt.Fprintln(&signature, v.Path, v.IsKnown)
+			for _, mount := range v.Mounts {
+				fmt.Fprintln(&signature, mount.Path, mount.Key, slices.Index(maps, b.maps[mount.Object]))
 			}
 		}
 	}
@@ -256,7 +259,7 @@ func (b *builds) selectProxies(ctx context.Context) {
 func (g *keyGroup) mayUse(baseNames map[string]bool) bool {
 	for _, keys := range g.byName {
 		for _, key := range keys {
-			refersToInput := slices.ContainsFunc(key.references, func(name string) bool { return baseNames[name] && g.byName[name] == nil })
+			refersToInput := slices.ContainsFunc(key.references, func(file string) bool { return baseNames[path.Base(file)] && g.byName[path.Base(file)] == nil })
 			if g.builds.inputs[key.File] != nil || refersToInput {
 				return true
 			}
@@ -329,7 +332,7 @@ type builtKey struct {
 
 	isConfiguration, isBootstrap bool
 	isHosts, asksServer          bool
-	references                   []string // the base names of the paths in it
+	references                   []string // the paths in it
 }
 
 type keyPlace struct {
@@ -340,7 +343,7 @@ type keyPlace struct {
 var (
 	bootstrapKey  = lazy.Regexp(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*:`)
 	serverKey     = lazy.Regexp(`\b(ads|self|api_config_source|apiConfigSource)["']?\s*:`)
-	referencedKey = lazy.Regexp(`\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
+	referencedKey = lazy.Regexp(`\s#.*|^#.*|\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
 )
 
 func (b *builds) keyOf(key *kustomize.Key) *builtKey {
@@ -367,7 +370,9 @@ func (b *builds) keyOf(key *kustomize.Key) *builtKey {
 	k.asksServer = k.isConfiguration && serverKey().Match(text)
 	if skim.MayReference(k.Name, text) {
 		for _, match := range referencedKey().FindAllSubmatch(text, -1) {
-			k.references = append(k.references, path.Base(string(match[1])))
+			if len(match[1]) > 0 { // the others are comments
+				k.references = append(k.references, string(match[1]))
+			}
 		}
 	}
 	return k

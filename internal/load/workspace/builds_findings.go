@@ -3,23 +3,18 @@ package workspace
 import (
 	"context"
 	"fmt"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
-	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // This file decides what a validation reports of builds.
-
-const ruleKustomization = "kustomization-invalid"
 
 // findingPlace identifies a finding, whichever build has it.
 type findingPlace struct {
@@ -76,35 +71,32 @@ func (b *builds) judge(ctx context.Context, files []*File, reports []validate.Re
 	}
 }
 
-// failAbsentKeys makes an error of a missing file in a directory at which a ConfigMap is mounted, because nothing else can supply it.
+// failAbsentKeys makes an error of each missing file that nothing can supply.
 func (g *keyGroup) failAbsentKeys(f *File, report *validate.Report) {
 	entries := slices.Concat(f.Resources, grouping.Map(f.Configs, func(c *eds.Config) *eds.Resource { return c.Entry }))
+	for _, r := range f.Resources {
+		if r.NamedBy != nil { // it has taken the place of the missing file
+			entries = append(entries, r.NamedBy)
+		}
+	}
+
 	absent := map[findingPlace]string{}
 	for _, entry := range entries {
 		for _, ref := range entry.References {
-			key, isKnown := g.loaded.workspace.keys.resolve(ref.Path)
-			if ref.IsMissing() && key == nil && isKnown && g.mounted[path.Dir(ref.Path)] && !g.hasTemplateOf(ref.Path) {
-				absent[findingPlace{ref.Problem.Rule, entry.File, ref.Problem.Span.Start}] = ref.Path
+			if ref.IsMissing() {
+				absent[findingPlace{ref.Problem.Rule, entry.File, ref.Problem.Span.Start}] = g.loaded.workspace.Absence(ref.Path)
 			}
 		}
 	}
 
 	for i, finding := range report.Findings {
 		_, hasLevel := f.Profile.Validation.RuleLevels[finding.Rule]
-		if name := absent[placeOfFinding(finding)]; name != "" && !hasLevel {
-			finding.Severity = diag.Error
-			finding.Message = fmt.Sprintf("the file %q does not exist, because what is mounted at %s has no such key", name, path.Dir(name))
-			finding.Hint = "add the key in the kustomization"
+		if message := absent[placeOfFinding(finding)]; message != "" && !hasLevel {
+			finding.Severity, finding.Message, finding.Hint = diag.Error, message, hintAbsent
+			finding.FailsRequests = true
 			report.Findings[i] = finding
 		}
 	}
-}
-
-func (g *keyGroup) hasTemplateOf(file string) bool {
-	return slices.ContainsFunc(g.keys, func(key *builtKey) bool {
-		output, isTemplate := placeholder.RenderedName(key.Name)
-		return isTemplate && output == path.Base(file)
-	})
 }
 
 func (b *builds) addHarm(finding diag.Finding, g *keyGroup) {
@@ -157,6 +149,17 @@ func (g *keyGroup) ownErrors(ctx context.Context) map[findingPlace]bool {
 
 // complete adds what concerns the builds themselves to a validation of some files.
 func (b *builds) complete(v *Validation, files []*File) {
+	faults := JoinFaults(b.faults(files))
+	for _, fault := range faults {
+		if fault.IsUncertain {
+			v.Notes.Add(diag.Note{Code: fault.Rule, File: fault.File, At: fault.Span.Start, Text: fault.Message + "; the build is checked without it"})
+		} else {
+			v.Findings = append(v.Findings, fault.Finding)
+		}
+	}
+	if len(faults) > 0 {
+		validate.Sort(v.Findings)
+	}
 	if len(b.all) == 0 {
 		return
 	}
@@ -168,7 +171,6 @@ func (b *builds) complete(v *Validation, files []*File) {
 	}
 
 	b.countOnce(v, files)
-	b.addProblems(v, files)
 	v.Notes = append(v.Notes, b.unappliedNotes()...)
 }
 
@@ -210,59 +212,4 @@ func (b *builds) countOnce(v *Validation, files []*File) {
 	}
 	v.Skipped = slices.DeleteFunc(v.Skipped, func(f *File) bool { return checked[f.Name] || f.group != nil })
 	v.Notes = grouping.Distinct(v.Notes)
-}
-
-func isFatal(p *kustomize.Problem) bool {
-	return p.Kind == kustomize.Invalid || p.Kind == kustomize.Cycle || p.Kind == kustomize.TooLarge
-}
-
-// addProblems reports the kustomizations that cannot be evaluated in full, if they may deploy Envoy configuration.
-func (b *builds) addProblems(v *Validation, files []*File) {
-	hasConfiguration := map[string]bool{} // by directory
-	mark := func(file string) {
-		for dir := filepath.Dir(file); !hasConfiguration[dir]; dir = filepath.Dir(dir) {
-			hasConfiguration[dir] = true
-			if b.reader.At(dir) != nil {
-				break
-			}
-		}
-	}
-	for _, f := range files {
-		if hasContent(f.File) && f.group == nil && f.Rendering == nil && f.template == nil {
-			mark(b.w.scope.RealPath(f.Name))
-		}
-	}
-
-	isSelected := map[*kustomize.Build]bool{}
-	for _, p := range b.proxies {
-		hasConfiguration[p.build.Dir] = true
-		isSelected[p.build] = isSelected[p.build] || p.IsSelected
-	}
-
-	var problems []*kustomize.Problem
-	for _, build := range b.all {
-		listsConfiguration := slices.ContainsFunc(build.Listed, func(entry kustomize.Entry) bool { return entry.IsDir && hasConfiguration[entry.Path] })
-		if (b.isInput(build) || isSelected[build]) && (hasConfiguration[build.Dir] || listsConfiguration) {
-			problems = append(problems, build.Problems...)
-		}
-	}
-
-	for _, p := range grouping.Distinct(problems) {
-		name := b.nameOf(p.File)
-		if b.inputs[p.File] == nil && b.w.isInExcluded(name) {
-			continue
-		}
-		if !isFatal(p) {
-			v.Notes.Add(diag.Note{Code: ruleKustomization, File: name, At: p.Span.Start, Text: p.Message + "; the build is checked without it"})
-			continue
-		}
-
-		problem := diag.Problem{Rule: ruleKustomization, Span: p.Span, Message: p.Message, Hint: "correct it or, if it is a template, exclude it or use --render"}
-		findings := validate.Run([]*eds.Resource{eds.AbsentResource(name, problem)}, b.w.config.ProfileFor(name).Validation).Findings
-		for _, finding := range findings {
-			finding.ResourceIndex = -1
-			v.Findings = append(v.Findings, finding)
-		}
-	}
-	validate.Sort(v.Findings)
 }

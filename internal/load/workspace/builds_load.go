@@ -175,13 +175,24 @@ func (s *keySource) resolve(written string) (key *builtKey, isKnown bool) {
 	}
 
 	clean := path.Clean(filepath.ToSlash(written))
-	if key := s.byPath[clean]; key != nil {
+	if key, whyAbsent := s.find(clean); key != nil || whyAbsent != "" {
 		return key, true
 	}
 	if keys := s.byName[path.Base(clean)]; len(keys) > 0 {
 		return keys[0], true
 	}
-	return nil, s.mounted[path.Dir(clean)] || s.removed[path.Base(clean)]
+	return nil, s.removed[path.Base(clean)]
+}
+
+// Absence says why the proxy of a build is certain to have no file at a path. It returns "" if it may have one.
+func (w *Workspace) Absence(written string) string {
+	if _, isMapped := w.mapPath(written); isMapped || w.keys == nil {
+		return ""
+	}
+	if _, why := w.keys.find(written); why != "" {
+		return absentMessage(written, why)
+	}
+	return ""
 }
 
 // readReferenced is Workspace.ReadReferenced within a build. isKnown is false if the build does not decide.

@@ -19,35 +19,43 @@ type builtMap struct {
 	*kustomize.Object
 	keys                           []*builtKey
 	hasBootstrap, hasConfiguration bool
-	mounts                         []kustomize.Mount // all those of the containers that mount it
+	containers                     []*kustomize.Container // that mount it
+	companions                     []*kustomize.Object    // what those of the first workload mount
 }
 
 // builtMaps are those of one build.
 type builtMaps struct {
-	all      []*builtMap
-	byObject map[*kustomize.Object]*builtMap
+	all []*builtMap
 	// shared has those without a bootstrap that no proxy's container mounts, and the copies that overlays make of each.
 	shared [][]*builtMap
 }
 
 func (b *builds) mapsOf(build *kustomize.Build) builtMaps {
-	maps := builtMaps{byObject: map[*kustomize.Object]*builtMap{}}
+	var maps builtMaps
 	for _, o := range build.Maps() {
 		m := &builtMap{Object: o, keys: grouping.Map(o.Keys(), b.keyOf)}
 		m.hasBootstrap = slices.ContainsFunc(m.keys, func(key *builtKey) bool { return key.isBootstrap })
 		m.hasConfiguration = slices.ContainsFunc(m.keys, func(key *builtKey) bool { return key.isConfiguration })
 		maps.all = append(maps.all, m)
-		maps.byObject[o] = m
+		b.maps[o] = m
 	}
 
 	isOfProxy := map[*kustomize.Object]bool{}
 	for _, workload := range build.Objects {
-		for _, mounts := range grouping.By(workload.Mounts, func(mount kustomize.Mount) string { return mount.Container }) {
-			isProxy := slices.ContainsFunc(mounts, func(mount kustomize.Mount) bool { return maps.byObject[mount.Object].hasBootstrap })
-			for _, mount := range mounts {
-				isOfProxy[mount.Object] = isOfProxy[mount.Object] || isProxy
-				if m := maps.byObject[mount.Object]; m.mounts == nil {
-					m.mounts = mounts
+		for _, c := range workload.Containers {
+			mounted := grouping.Distinct(grouping.Map(c.Mounts(), func(mount kustomize.Mount) *kustomize.Object { return mount.Object }))
+			for _, o := range mounted {
+				m := b.maps[o]
+				if !m.hasBootstrap {
+					continue
+				}
+
+				m.containers = append(m.containers, c)
+				if slices.Contains(workload.Containers, m.containers[0]) {
+					m.companions = append(m.companions, mounted...)
+				}
+				for _, other := range mounted {
+					isOfProxy[other] = true
 				}
 			}
 		}
@@ -58,14 +66,10 @@ func (b *builds) mapsOf(build *kustomize.Build) builtMaps {
 	return maps
 }
 
-// around returns the objects from which a bootstrap can get files, and where these are mounted. Its own comes first, then those
-// that are mounted with it, and then those of its namespace that no other proxy mounts.
-func (maps builtMaps) around(own *builtMap) ([]*builtMap, []kustomize.Mount) {
-	visible := []*builtMap{own}
-	for _, mount := range own.mounts {
-		visible = append(visible, maps.byObject[mount.Object])
-	}
-
+// around returns the objects from which a bootstrap can get files. Its own comes first, then those that are mounted with it, and
+// then those of its namespace that no other proxy mounts.
+func (b *builds) around(own *builtMap, maps builtMaps) []*builtMap {
+	visible := append([]*builtMap{own}, grouping.Map(own.companions, func(o *kustomize.Object) *builtMap { return b.maps[o] })...)
 	for _, copies := range maps.shared {
 		isRenamedAlike := func(m *builtMap) bool { return m.Namespace == own.Namespace && m.Affixes == own.Affixes }
 		if i := slices.IndexFunc(copies, isRenamedAlike); i >= 0 {
@@ -74,23 +78,12 @@ func (maps builtMaps) around(own *builtMap) ([]*builtMap, []kustomize.Mount) {
 			visible = append(visible, only)
 		}
 	}
-	return grouping.Distinct(visible), own.mounts
+	return grouping.Distinct(visible)
 }
 
 // areOfSiblings reports whether two objects were renamed by different overlays, of which neither includes the other.
 func areOfSiblings(a, b *builtMap) bool {
 	return !strings.Contains(a.Affixes, b.Affixes) && !strings.Contains(b.Affixes, a.Affixes)
-}
-
-// unappliedEdits returns the patches, replacements and plugins that may change the keys, but were not applied.
-func unappliedEdits(o *kustomize.Object) []*kustomize.Edit {
-	return slices.DeleteFunc(slices.Clone(o.Edits), func(edit *kustomize.Edit) bool {
-		switch edit.Means {
-		case kustomize.MergePatch, kustomize.JSONPatch, kustomize.Plugin:
-			return false
-		}
-		return !slices.ContainsFunc(edit.Paths, func(path string) bool { return !strings.HasPrefix(strings.TrimPrefix(path, "."), "metadata") })
-	})
 }
 
 // textOf returns the text of a key, and marks one that is excluded, or cannot be read in its place, as unknown.

@@ -211,12 +211,16 @@ func (p *BuiltProxy) HasOwnError(file string) bool {
 // Identity is equal for the proxies of one version that have the same keys.
 func (p *BuiltProxy) Identity() string { return p.signature }
 
-// Digest is equal for two proxies whose configuration has the same text, wherever it is.
+// Digest is equal for two proxies whose configuration has the same text, wherever it is, and lacks the same files.
 func (p *BuiltProxy) Digest() uint64 {
 	hash := fnv.New64a()
 	for _, key := range p.keys {
 		if key.isConfiguration {
 			_, _ = fmt.Fprintln(hash, key.Name, key.digest)
+		}
+		for _, file := range key.references {
+			_, whyAbsent := p.find(file)
+			_, _ = fmt.Fprint(hash, whyAbsent)
 		}
 	}
 	return hash.Sum64()

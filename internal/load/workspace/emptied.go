@@ -3,12 +3,11 @@ package workspace
 import (
 	"bytes"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/lazy"
-	"github.com/edsctl/edsctl/internal/load/rendering"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -46,7 +45,7 @@ func (w *Workspace) skipOutput(files []*File) {
 
 // emptiedFiles returns the findings of the blank files that are among nothing but Envoy's resources, in a directory or in a
 // configMapGenerator.
-func (w *Workspace) emptiedFiles(files []*File) map[*File][]diag.Finding {
+func (w *Workspace) emptiedFiles(files []*File, kustomizations *kustomize.Reader) map[*File][]diag.Finding {
 	emptied := map[*File][]diag.Finding{}
 	if !slices.ContainsFunc(files, func(f *File) bool { return f.isBlank }) {
 		return emptied
@@ -54,13 +53,13 @@ func (w *Workspace) emptiedFiles(files []*File) map[*File][]diag.Finding {
 
 	byName := map[string]*File{}
 	for _, f := range files {
-		byName[filepath.Clean(f.Name)] = f
+		byName[w.scope.RealPath(f.Name)] = f
 	}
 	for _, d := range w.directoriesOf(files) {
 		if slices.ContainsFunc(d.files, func(f *File) bool { return f.isBlank }) && d.isComplete(w.config.Input.Tree) {
 			w.addEmptied(emptied, d.files, "in its directory")
 		}
-		for _, names := range rendering.GeneratorFiles(w.config.Input.Tree, d.path) {
+		for _, names := range kustomizations.ConfigMapFiles(d.path) {
 			if group := grouping.Map(names, func(name string) *File { return byName[name] }); !slices.Contains(group, nil) {
 				w.addEmptied(emptied, group, "of its configMapGenerator")
 			}

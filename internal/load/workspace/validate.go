@@ -83,7 +83,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	var emptied map[*File][]diag.Finding
 	var known []string
 	if len(names) == 0 {
-		emptied = w.emptiedFiles(files)
+		emptied = w.emptiedFiles(files, parts[0].builds.reader)
 	} else {
 		known = NamesOf(ResourcesOf(files)...)
 	}

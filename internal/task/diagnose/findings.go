@@ -192,7 +192,7 @@ func (d *diagnosis) addFindings() {
 	d.addPolicyGaps()
 	for i := range d.findings.Findings {
 		f := &d.findings.Findings[i]
-		if plays(f.Rule, unfollowedPath) {
+		if plays(f.Rule, unfollowedPath) && !f.FailsRequests {
 			d.gap(f.Message, "edsctl why --path-map FROM=TO ...")
 			continue
 		}

@@ -11,11 +11,12 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/load/revision"
+	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // proxyPair is the two versions of a proxy in a Kustomize build. Either may be nil.
@@ -118,7 +119,7 @@ func (c *buildComparison) pairs() (pairs []proxyPair) {
 	})
 }
 
-// removed leaves out the proxies that another build still has, and those whose kustomization no longer parses, which needs review.
+// removed leaves out the proxies that another build still has, and those whose kustomization no longer parses, which is a fault.
 func (c *buildComparison) removed(unpaired []*workspace.BuiltProxy) (pairs []proxyPair) {
 	content := func(p *workspace.BuiltProxy) [2]any { return [2]any{p.Object, p.Digest()} }
 	remains := grouping.Set(c.after.Built, content)
@@ -152,7 +153,8 @@ func (c *buildComparison) added(unpaired []*workspace.BuiltProxy) (pairs []proxy
 func (c *buildComparison) compare(pairs []proxyPair) error {
 	proxies := [2]*workspace.BuiltProxy{pairs[0].old, pairs[0].new}
 	sides := [2]side.Side{c.before, c.after}
-	isDeployed, isRedundant := false, true
+	isDeployed := slices.ContainsFunc(pairs, func(p proxyPair) bool { return p.old != nil && !p.old.IsIncluded || p.new != nil && !p.new.IsIncluded })
+	isRedundant := true
 	var errs []error
 	for i, p := range proxies {
 		sides[i].Inventory = &workspace.Inventory{}
@@ -161,7 +163,6 @@ func (c *buildComparison) compare(pairs []proxyPair) error {
 			sides[i].Inventory, sides[i].Workspace, err = p.Load(context.Background())
 			errs = append(errs, err)
 			c.files = append(c.files, sides[i].Files...)
-			isDeployed = isDeployed || p.IsDeployed
 			isRedundant = isRedundant && p.IsRedundant()
 		}
 	}
@@ -175,7 +176,7 @@ func (c *buildComparison) compare(pairs []proxyPair) error {
 	o := c.options
 	o.Submodules, o.OnlyRelatedNotes = nil, true
 	if o.Checkout != nil {
-		o.Checkout = &match.Checkout{Gated: o.Checkout.Gated, Checkout: revision.Checkout{Origins: o.Checkout.Origins, InScope: o.Checkout.InScope, IsSetting: o.Checkout.IsSetting}}
+		o.Checkout = o.Checkout.WithoutChanges()
 	}
 	report, err := compareSides(sides[0], sides[1], o)
 	if err != nil {
@@ -279,4 +280,42 @@ func (c *buildComparison) addTo(all *result.Report) {
 	}
 	all.ReadFiles += len(changed)
 	all.Notes = grouping.Distinct(all.Notes)
+}
+
+// addBuildFaults adds a result for each fault that a build did not have before, also under another name.
+func addBuildFaults(report *result.Report, before, after side.Side, o match.Options) {
+	faults := after.BuildFaults()
+	if len(faults) == 0 || !o.ComparesAll() {
+		return
+	}
+
+	isOld := map[[2]string]bool{}
+	for _, f := range before.BuildFaults() {
+		isOld[[2]string{f.Message, f.Dir}] = true
+		if o.Checkout == nil || !after.HasBuild(f.Dir) {
+			isOld[[2]string{f.Message}] = true
+		}
+	}
+	existed := func(file string) bool {
+		_, err := before.Tree.Stat(file)
+		return err == nil
+	}
+	faults = slices.DeleteFunc(faults, func(f workspace.BuildFault) bool {
+		mayBeRenamed := o.Checkout == nil || !before.HasBuild(f.Dir)
+		isCertain := !f.IsUncertain || f.Missing != "" && existed(f.Missing)
+		return !isCertain || f.Severity < diag.Warning || isOld[[2]string{f.Message, f.Dir}] || mayBeRenamed && isOld[[2]string{f.Message}]
+	})
+
+	for _, f := range workspace.JoinFaults(faults) {
+		at := diff.Change{Kind: result.KindFile, Field: f.Rule, Text: f.Message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
+		reason := result.NewReason(f.Rule, f.File, at, f.Message+" ["+f.Rule+"]")
+		if f.Severity != diag.Error {
+			reason = reason.ForReview("this build is not deployed as it is")
+		}
+		reason.Display.Advice = f.Hint
+
+		r := result.New(f.File, "", f.File, at)
+		r.AddReason(reason)
+		report.Results = append(report.Results, r)
+	}
 }

@@ -20,6 +20,7 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 	if err != nil {
 		return nil, err
 	}
+	addBuildFaults(report, before, after, o)
 	reviewLentClusters(report, o.Checkout)
 	files.ReviewUnmerged(report, before, after, o.Checkout)
 	files.AddWarnings(report, after, withoutShownErrors(report, warnings))

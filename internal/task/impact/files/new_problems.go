@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 
@@ -25,19 +26,24 @@ func (c *Comparer) checkNewVersion(p result.FilePair) {
 	watched := sync.OnceValues(func() (before, after []watchedFile) {
 		return watchedFilesOf(c.Old, p.Old), watchedFilesOf(c.New, p.New)
 	})
+	isGenerated := func(file string) bool {
+		before, after := watched()
+		return seemsGenerated(file, before, after)
+	}
 	for _, f := range match.NewlyTolerated(c.Old, c.New, p) {
 		use := match.PathUse{File: p.New, Path: f.Text}
+		absence := c.New.Workspace.Absence(f.Text)
 		switch isMissingFile := f.Rule != side.RuleUnknownField; {
 		case isMissingFile && c.Unlinked.Paths[use]:
 			c.reviewUnlinked(use, *f.Finding)
-		case isMissingFile && p.Old != nil:
+		case isMissingFile && (p.Old != nil || absence != ""):
 			change := diff.Change{
-				Kind: result.KindFile, Field: result.ReasonMissingFile, Text: f.Message,
+				Kind: result.KindFile, Field: result.ReasonMissingFile, Text: cmp.Or(absence, f.Message),
 				Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line,
 			}
 			r.Changes = append(r.Changes, change)
-			reason := result.NewReason(result.ReasonMissingFile, r.Name, change, f.Message)
-			if before, after := watched(); seemsGenerated(f.Text, before, after) {
+			reason := result.NewReason(result.ReasonMissingFile, r.Name, change, change.Text)
+			if absence == "" && isGenerated(f.Text) {
 				reason = reason.ForReview("it is generated like the other files of its directory, before Envoy needs it").WithCheckShown()
 			}
 			r.AddReason(reason)

@@ -103,6 +103,8 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 			continue
 		}
 		isHarmful := subscription.IsCutOff(f) || isEmptySubset(&f) && f.FailsRequests || !match.IncludesEnvoy(match.ClientsOfFiles(p)) && harmsGRPC(&f)
+		isInNewBuild := c.New.Workspace.IsBuild() && !c.Old.Workspace.IsBuild()
+		isHarmful = isHarmful || isInNewBuild && f.FailsRequests && f.Severity == diag.Error
 		warnings = append(warnings, result.Warning{Finding: f, About: resourceOf(p.New, &f), Harmful: isHarmful})
 	}
 	return warnings

@@ -48,3 +48,8 @@ type Checkout struct {
 	Built    []*workspace.File
 	Reported []string
 }
+
+// WithoutChanges returns the checkout for a comparison of a part, which need not account for the changed files.
+func (c *Checkout) WithoutChanges() *Checkout {
+	return &Checkout{Gated: c.Gated, Checkout: revision.Checkout{Origins: c.Origins, InScope: c.InScope, IsSetting: c.IsSetting}}
+}

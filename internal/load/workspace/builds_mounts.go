@@ -1,0 +1,128 @@
+package workspace
+
+import (
+	"fmt"
+	"iter"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/internal/base/lazy"
+	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
+)
+
+// This file decides which files the containers of a build are certain to lack.
+
+var officialImage = lazy.Regexp(`(^|/)envoyproxy/envoy(-(alpine|contrib|debug|dev|distroless))*$`)
+
+// bootstrapPath returns the absolute path from which a container starts Envoy, or "" if that is not known. isDirect is unset if the
+// entry point of an unknown image runs first, which may write any file outside the ConfigMaps and Secrets.
+func bootstrapPath(c *kustomize.Container) (file string, isDirect bool) {
+	words := c.Words
+	isOfficial := officialImage().MatchString(c.Image)
+	if len(words) == 0 && isOfficial {
+		words = []string{"-c", "/etc/envoy/envoy.yaml"}
+	}
+	if !c.IsKnown || c.IsInit || len(words) == 0 {
+		return "", false
+	}
+
+	passesOptions := !c.HasCommand && strings.HasPrefix(words[0], "-") && (isOfficial || path.Base(c.Image) == "envoy")
+	i := slices.IndexFunc(words, func(word string) bool { return word == "-c" || word == "--config-path" }) + 1
+	if !passesOptions && path.Base(words[0]) != "envoy" || i == 0 || i == len(words) {
+		return "", false
+	}
+	if !path.IsAbs(words[i]) || strings.ContainsAny(words[i], "${") {
+		return "", false
+	}
+	return words[i], c.HasCommand || isOfficial
+}
+
+// absence says why a container has no file at a path, or returns "" if it may have one. Outside its volumes, the image may have it,
+// unless isMeantForVolume is set.
+func absence(c *kustomize.Container, file string, isMeantForVolume bool) string {
+	hasTemplate := func(m kustomize.Mount) bool {
+		return slices.ContainsFunc(m.Object.Keys(), func(key *kustomize.Key) bool {
+			output, isTemplate := placeholder.RenderedName(key.Name)
+			return isTemplate && output == path.Base(file)
+		})
+	}
+
+	switch volume, key := c.Find(file); {
+	case volume == nil && isMeantForVolume:
+		return fmt.Sprintf("no volume of container %q is mounted there", c.Name)
+	case volume != nil && volume.IsKnown && key == nil && !slices.ContainsFunc(volume.Mounts, hasTemplate):
+		return fmt.Sprintf("what is mounted at %s has no such key", volume.Path)
+	}
+	return ""
+}
+
+// find returns the key that is mounted at a path, or else says why the proxy is certain to have no such file.
+func (g *keyGroup) find(file string) (_ *builtKey, whyAbsent string) {
+	if !path.IsAbs(file) {
+		return nil, ""
+	}
+
+	mayExist := false
+	for _, c := range g.containers {
+		volume, key := c.Find(file)
+		if key != nil {
+			return g.byKey[key], ""
+		}
+		if c.IsInit {
+			continue
+		}
+
+		_, isDirect := bootstrapPath(c)
+		why := absence(c, file, g.startsDirectly && isDirect && g.byName[path.Base(file)] != nil)
+		mayExist = mayExist || volume != nil && why == ""
+		if why != "" {
+			whyAbsent = why
+		}
+	}
+
+	if mayExist {
+		return nil, ""
+	}
+	return nil, whyAbsent
+}
+
+func absentMessage(file, why string) string {
+	return fmt.Sprintf("the file %q does not exist, because %s", file, why)
+}
+
+// misplacedKeys yields each path to which a bootstrap leads, and that lacks the xDS resources of the key with its name. It says why.
+func (g *keyGroup) misplacedKeys() iter.Seq2[string, string] {
+	return func(yield func(file, why string) bool) {
+		loaded := slices.DeleteFunc(slices.Clone(g.keys), func(key *builtKey) bool { return !key.isBootstrap })
+		isSeen := map[string]bool{}
+		for i := 0; i < len(loaded); i++ {
+			for _, file := range loaded[i].references {
+				if isSeen[file] {
+					continue
+				}
+				isSeen[file] = true
+
+				hasResources := slices.ContainsFunc(g.byName[path.Base(file)], func(key *builtKey) bool { return key.isConfiguration && !key.isBootstrap })
+				if key, why := g.find(file); key != nil {
+					loaded = append(loaded, key)
+				} else if why != "" && hasResources && !yield(file, why) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// startsDirectly reports whether each bootstrap of an object is one from which a container starts Envoy, so that it is used as it is.
+func (m *builtMap) startsDirectly() bool {
+	isStarted := map[string]bool{}
+	for _, c := range m.containers {
+		file, isDirect := bootstrapPath(c)
+		if _, key := c.Find(file); key != nil && isDirect {
+			isStarted[key.Name] = true
+		}
+	}
+	return !slices.ContainsFunc(m.keys, func(key *builtKey) bool { return key.isBootstrap && !isStarted[key.Name] })
+}
