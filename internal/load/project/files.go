@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/checkout"
@@ -87,8 +88,8 @@ func hiddenDirectoryOf(name string) string {
 
 func (p *Projects) addProject(ctx context.Context, files *Files, root string, isWalked bool) {
 	if root == p.scope.WorkTree(filepath.Join(root, "file")) {
-		if paths, err := gittree.List(ctx, p.options.Input.Tree, root); err == nil { // git may be missing, or refuse the owner
-			files.Names = append(files.Names, grouping.Map(paths, p.spell)...)
+		if names, err := p.listWorkTree(ctx, root); err == nil { // git may be missing, or refuse the owner
+			files.Names = append(files.Names, names...)
 			return
 		}
 	}
@@ -106,6 +107,15 @@ func (p *Projects) addProject(ctx context.Context, files *Files, root string, is
 	p.hasTooManyFiles.Store(root, true)
 	const format = "%s has more than %d files, so only the given paths are linked; run edsctl in a smaller directory, or in a git work tree"
 	files.Notes.Add(diag.Notef("search-incomplete", format, root, MaxEntries))
+}
+
+// listWorkTree asks git only once.
+func (p *Projects) listWorkTree(ctx context.Context, root string) ([]string, error) {
+	list, _ := p.listed.LoadOrStore(root, sync.OnceValues(func() ([]string, error) {
+		paths, err := gittree.List(ctx, p.options.Input.Tree, root)
+		return grouping.Map(paths, p.spell), err
+	}))
+	return list.(func() ([]string, error))()
 }
 
 // walk returns the visible files below a directory, without those of other work trees. It stops when nothing remains of its budget.

@@ -30,6 +30,7 @@ type Projects struct {
 	environments environments
 
 	hasTooManyFiles sync.Map // by root; see MaxEntries
+	listed          sync.Map // by root: a function that returns the files which git lists
 }
 
 // New returns the projects under some options.
