@@ -14,7 +14,7 @@ inputs:
     description: A FAIL and a REVIEW both fail the step. With harm, only a FAIL does, so set it once a person has reviewed the change.
     default: ""
   max-load:
-    description: The highest factor by which the load of a host may rise. It replaces the limits in .edsctl.yaml. The default is 2 wherever that file sets none, unless the input max-shift is set or the runner has user-level settings.
+    description: The highest factor by which the load of a host may rise. It replaces the limits in .edsctl.yaml. The default is 2 wherever that file sets none, unless max-shift is set as an input or for the whole project, or the runner has user-level settings.
     default: ""
   max-shift:
     description: The largest share of a route's or cluster's traffic that may move, such as 10% for a canary step
@@ -127,7 +127,11 @@ runs:
           msys* | cygwin*) settings=$APPDATA ;;
           *) settings=${XDG_CONFIG_HOME:-$HOME/.config} ;;
         esac
-        if [[ -z $INPUT_MAX_LOAD$INPUT_MAX_SHIFT && ! -e $settings/edsctl/config.yaml ]]; then
+        # A project that limits the shift, outside its environments, gets no default.
+        in_base() { git show --end-of-options "$INPUT_BASE:$1" 2>/dev/null; }
+        project=$({ in_base .edsctl.yaml || in_base .edsctl.yml || true; } | awk '/^[^ #]/ { skip = /^.?environments/ } !skip')
+        shift=$(grep -E '^([^#]*[[:space:]{,"'\''])?max-shift["'\'' ]*:' <<< "$project" || true)
+        if [[ -z $INPUT_MAX_LOAD$INPUT_MAX_SHIFT$shift && ! -e $settings/edsctl/config.yaml ]]; then
           if [[ $OSTYPE == linux* ]]; then # Jobs may share a home. git and helm keep their settings through the links.
             own=$(mktemp -d)
             for entry in "$settings"/*; do if [[ -e $entry && $entry != */edsctl ]]; then ln -s "$entry" "$own"; fi; done
@@ -168,23 +172,6 @@ runs:
         IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done
-        # validate reads the settings of the pull request. Without --allow-render, edsctl lists their commands, and runs none.
-        renderers() {
-          EDSCTL_ALLOW_RENDER=false "$RUNNER_TEMP/edsctl/edsctl" "$@" -- "$(git rev-parse --show-toplevel)" 2>&1 > /dev/null |
-            LC_ALL=C sed -n '/ is rendered by /{s/^edsctl: [^ ]* //;p;}' || true
-        }
-        if [[ $INPUT_ALLOW_RENDER == true && -z $INPUT_BASE ]]; then
-          args+=(--allow-render)
-        elif [[ $INPUT_ALLOW_RENDER == true ]]; then
-          wanted=$(renderers validate)
-          if [[ -n $wanted ]]; then
-            trusted=$(renderers diff --base "$INPUT_BASE")
-            while IFS= read -r line; do
-              if [[ $'\n'$trusted$'\n' == *$'\n'"$line"$'\n'* ]]; then continue; fi
-              echo "::error::the base does not have this command, so it was not run: ${line//%/%25}"
-              exit 2
-            done <<< "$wanted"
-            args+=(--allow-render)
-          fi
-        fi
+        # validate reads the settings of the pull request, so it may run only the commands that the base has too.
+        if [[ $INPUT_ALLOW_RENDER == true ]]; then args+=("--allow-render${INPUT_BASE:+=$INPUT_BASE}"); fi
         "$RUNNER_TEMP/edsctl/edsctl" validate --output github "${args[@]}" -- "${paths[@]}"

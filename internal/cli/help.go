@@ -85,7 +85,7 @@ func environmentHelp(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString(`A flag that is not on the command line takes its value from its variable, then from the project's .edsctl.yaml (in the
 working directory or above), then from edsctl/config.yaml in the user's configuration directory.
-No file can set --allow-render.
+No file can set --allow-render. With =REV, it allows only the commands of REV.
 
 The variable is EDSCTL_ followed by the flag's name in capitals, with underscores for hyphens: EDSCTL_FAIL_ON sets --fail-on.
 Separate the values of a repeatable flag with commas, or with newlines if the values can contain commas, as selectors and

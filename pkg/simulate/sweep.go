@@ -20,6 +20,8 @@ type Sweep struct {
 	Client   string `json:"client"`
 	Selector string `json:"selector"`
 	Selected int    `json:"selected"` // endpoints
+	// Environments are those of a project's settings that deploy it. The caller sets them.
+	Environments []string `json:"environments,omitempty"`
 	// Priorities are the levels that the points have shares for.
 	Priorities []uint32     `json:"priorities"`
 	Points     []SweepPoint `json:"points"`

@@ -1,12 +1,13 @@
 package fileflags
 
 import (
+	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 
 	"github.com/bmatcuk/doublestar/v4"
 	"github.com/spf13/cobra"
@@ -17,9 +18,11 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/load/rendering"
+	"github.com/edsctl/edsctl/internal/load/revision"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
@@ -27,7 +30,26 @@ import (
 type renderingOptions struct {
 	Commands []rendering.Command // of --render
 
-	allowRender bool
+	consent consent
+	cmd     *cobra.Command
+}
+
+// consent is the value of --allow-render: a boolean, or the revision whose commands may run.
+type consent struct {
+	isGiven  bool
+	revision string
+}
+
+func (c *consent) String() string { return cmp.Or(c.revision, strconv.FormatBool(c.isGiven)) }
+
+func (c *consent) Type() string { return "bool" }
+
+func (c *consent) Set(text string) error {
+	*c = consent{isGiven: text != "", revision: text}
+	if isGiven, err := strconv.ParseBool(text); err == nil {
+		*c = consent{isGiven: isGiven}
+	}
+	return nil
 }
 
 func (o *renderingOptions) BindRender(cmd *cobra.Command) {
@@ -35,7 +57,8 @@ func (o *renderingOptions) BindRender(cmd *cobra.Command) {
 	flagset.ListVar(cmd.Flags(), &o.Commands, "render", "[NAME=]COMMAND", help, rendering.Parse)
 	flagset.NoEnv(cmd.Flags(), "render") // a repository must not choose a program to run
 
-	cmd.Flags().BoolVar(&o.allowRender, config.ConsentFlag, false, "trust the checkout, and run its render commands")
+	o.cmd = cmd
+	cmd.Flags().VarPF(&o.consent, config.ConsentFlag, "", "trust the checkout, and run its render commands").NoOptDefVal = "true"
 	flagset.NoProject(cmd.Flags(), config.ConsentFlag)
 }
 
@@ -43,7 +66,7 @@ func (o *renderingOptions) BindRender(cmd *cobra.Command) {
 // latter, and they are not allowed. settings may be nil.
 func (o *renderingOptions) CommandsFor(settings *config.File, paths []string) ([]rendering.Command, error) {
 	commands := slices.Clone(o.Commands)
-	var refused []error
+	var selected []config.Environment
 	for _, e := range settings.Declared() {
 		isTyped := slices.ContainsFunc(o.Commands, func(c rendering.Command) bool { return c.Environment == e.Name })
 		if e.Render == "" || isTyped {
@@ -57,18 +80,49 @@ func (o *renderingOptions) CommandsFor(settings *config.File, paths []string) ([
 		c.Dir = pathTo(settings.Dir)
 		if CoversProject(settings, paths) || overlap(paths, c.Paths()) {
 			commands = append(commands, c)
-			// The action compares this line between the base and the pull request. The digest covers what is redacted.
-			digest := sha256.Sum256([]byte(e.Render))
-			refused = append(refused, fmt.Errorf("%s: environment %q is rendered by the command %x, %q", e.RenderWhere, e.Name, digest[:16], e.Render))
+			selected = append(selected, e)
 		}
 	}
+	return commands, o.checkConsent(settings, selected)
+}
 
-	if o.allowRender || len(refused) == 0 {
-		return commands, nil
+// checkConsent fails unless the commands of some environments may run.
+func (o *renderingOptions) checkConsent(settings *config.File, selected []config.Environment) error {
+	if len(selected) == 0 || o.consent == (consent{isGiven: true}) {
+		return nil
 	}
-	last := &refused[len(refused)-1]
-	*last = hint.With(*last, "if you trust this checkout to run programs, add --allow-render; otherwise name only other paths")
-	return nil, exit.UsageError(errors.Join(refused...))
+
+	advice := "if you trust this checkout to run programs, add --allow-render; otherwise name only other paths"
+	var trusted *config.File
+	if name := o.consent.revision; name != "" {
+		var err error
+		if trusted, err = o.settingsIn(name); err != nil {
+			return fmt.Errorf("--allow-render: %w", err)
+		}
+		advice = "--allow-render=" + name + " runs only the commands that this revision has too"
+	}
+
+	var refused []error
+	for _, e := range selected {
+		if trusted.CommandOf(e.Name) != e.Render || workspace.AbsPath(trusted.Dir) != workspace.AbsPath(settings.Dir) {
+			refused = append(refused, fmt.Errorf("%s: environment %q is rendered by the command %q", e.RenderWhere, e.Name, e.Render))
+		}
+	}
+	if len(refused) == 0 {
+		return nil
+	}
+	refused[len(refused)-1] = hint.With(refused[len(refused)-1], advice)
+	return exit.UsageError(errors.Join(refused...))
+}
+
+// settingsIn returns those of a git revision, or nil if it has none.
+func (o *renderingOptions) settingsIn(name string) (*config.File, error) {
+	tree, err := gittree.Open(o.cmd.Context(), name, input.Disk(nil))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = tree.Close() }() // it only reads
+	return revision.Project(o.cmd.Context(), tree, name, func() config.Known { return ProjectSettings(o.cmd.Root()) })
 }
 
 // pathTo returns the way from the working directory to the one with the settings, or "" if that is the same.

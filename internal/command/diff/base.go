@@ -36,6 +36,12 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		return nil, err
 	}
 
+	// The gate runs only the commands of the base.
+	changed, mistake := revision.Project(ctx, c.Input.Tree, "the working tree", o.known)
+	for i := len(o.Commands); i < len(commands); i++ {
+		commands[i].IsRetired = changed.CommandOf(commands[i].Environment) != c.Settings.CommandOf(commands[i].Environment)
+	}
+
 	sides, err := revision.Resolve(ctx, revision.Options{
 		Base: base, BaseName: o.base, Paths: paths, IsNarrowed: o.isNarrowed(), Known: o.known,
 		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
@@ -44,10 +50,10 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 	if errors.As(err, new(revision.NotFileError)) {
 		return nil, exit.UsageError(err)
 	}
+	if err != nil && mistake != nil {
+		return nil, exit.UsageError(mistake)
+	}
 	if err != nil {
-		if _, mistake := revision.Project(ctx, c.Input.Tree, "the working tree", o.known); mistake != nil {
-			return nil, exit.UsageError(mistake)
-		}
 		return nil, err
 	}
 

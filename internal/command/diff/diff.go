@@ -224,12 +224,13 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		_, _ = fmt.Fprintf(env.Stderr, "warning: %v\n", err)
 	}
 	progress := console.NewProgress(env, "comparing")
-	report, err := impact.CompareAll(before, after, match.Options{
+	options := match.Options{
 		Name: r.name, Profile: r.inputs.Profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout, ListsAllHosts: slices.ContainsFunc(r.outputs, drawsIdleHosts),
-	})
+	}
+	report, err := impact.CompareAll(before, after, options)
 	progress.Finish()
 	// Some checks pass over a cluster that they cannot simulate, so a spent budget must end the run.
 	if err := cmp.Or(r.shared.Budget.Check(0), err); err != nil {
@@ -237,7 +238,8 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	r.noteNewCommands(ctx, env)
-	if err := r.applySettings(env, report, before, after); err != nil {
+	options.Progress = func(float64) {}
+	if err := r.applySettings(ctx, env, report, before, after, options); err != nil {
 		return err
 	}
 	policy, skipped := r.policy(report)

@@ -1,7 +1,9 @@
 package diff
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -11,9 +13,12 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/revision"
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact"
 	"github.com/edsctl/edsctl/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
@@ -28,6 +33,7 @@ func (o *gateOptions) resolveLimits(cmd *cobra.Command, env *console.Process) er
 		return exit.UsageError(err)
 	}
 
+	o.hasAssertions = cmd.Flags().Changed("base") && project != nil && len(project.Assertions) > 0
 	o.environments = map[string]environmentLimits{}
 	for _, e := range project.Declared() {
 		limits := environmentLimits{applied: o.limits()}
@@ -49,8 +55,11 @@ func (o *gateOptions) resolveLimits(cmd *cobra.Command, env *console.Process) er
 }
 
 // applySettings places the results in their environments, and adds the assertions that the change breaks.
-func (r *diffRun) applySettings(env *console.Process, report *result.Report, before, after side.Side) error {
+func (r *diffRun) applySettings(ctx context.Context, env *console.Process, report *result.Report, before, after side.Side, options match.Options) error {
 	o := impact.SettingsOptions{Declared: slices.Sorted(maps.Keys(r.environments)), ChecksAssertions: r.gated(), Name: r.name}
+	o.CompareWithout = func(isOmitted func(int, string) bool) (*result.Report, error) {
+		return r.compareWithout(ctx, isOmitted, options)
+	}
 	if r.checkout != nil {
 		o.Origins, o.IsWhole = r.checkout.Origins, r.isWhole && r.name == ""
 	}
@@ -70,6 +79,33 @@ func (r *diffRun) applySettings(env *console.Process, report *result.Report, bef
 		}
 	}
 	return nil
+}
+
+// compareWithout compares the sides again, without some files, and without the renderings and meshes.
+func (r *diffRun) compareWithout(ctx context.Context, isOmitted func(side int, file string) bool, o match.Options) (*result.Report, error) {
+	apart := *r
+	apart.comparison = new(*r.comparison)
+	for i := range apart.sides {
+		s := &apart.sides[i]
+		isExcluded := s.Config.Input.Exclude
+		s.Config.Input.Exclude = func(name string) bool {
+			return isOmitted(i, workspace.AbsPath(name)) || isExcluded != nil && isExcluded(name)
+		}
+		s.Paths = slices.DeleteFunc(slices.Clone(s.Paths), func(name string) bool { return rendering.IsName(name) || isOmitted(i, workspace.AbsPath(name)) })
+		s.Config.Istio, s.Config.ParsedOnce = nil, nil
+	}
+
+	sides, errs := apart.readSides(ctx, [2][]string{})
+	if err := errors.Join(errs[:]...); err != nil {
+		return nil, err
+	}
+
+	o.Submodules = nil
+	if o.Checkout != nil {
+		o.Checkout = o.Checkout.WithoutChanges()
+	}
+	report, err := impact.CompareAll(sides[0], sides[1], o)
+	return report, cmp.Or(r.shared.Budget.Check(0), err)
 }
 
 // noteLooser says where a flag or a variable allows more than the environment does.
@@ -94,13 +130,9 @@ func (r *diffRun) noteNewCommands(ctx context.Context, env *console.Process) {
 		return
 	}
 
-	known := map[string]string{}
-	for _, e := range r.sides[0].Config.Settings.Declared() {
-		known[e.Name] = e.Render
-	}
 	changed, _ := revision.Project(ctx, r.sides[1].Config.Input.Tree, "the working tree", r.known) // the sides have been read with it
 	for _, e := range changed.Declared() {
-		if e.Render != "" && e.Render != known[e.Name] {
+		if e.Render != "" && e.Render != r.sides[0].Config.Settings.CommandOf(e.Name) {
 			console.PrintLine(env.Stderr, "note: environment %q has a new command, which the gate does not run until %s has it", e.Name, r.base)
 		}
 	}

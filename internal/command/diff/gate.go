@@ -22,7 +22,8 @@ type gateOptions struct {
 	maxLoad  flagset.LoadFlag
 	accepted []gate.Acceptance
 
-	environments map[string]environmentLimits // by name; see resolveLimits
+	environments  map[string]environmentLimits // by name; see resolveLimits
+	hasAssertions bool                         // that the base sets
 }
 
 func (o *gateOptions) bind(cmd *cobra.Command) {
@@ -39,7 +40,7 @@ func (o *gateOptions) gated() bool {
 			return true
 		}
 	}
-	return o.limits() != gate.Limits{}
+	return o.hasAssertions || o.limits() != gate.Limits{}
 }
 
 // limits returns the values of the flags.

@@ -28,6 +28,7 @@ func isForPrograms(format string) bool {
 
 // report writes the outcome to every target, adds the remarks on standard error, and returns the result of the command.
 func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) error {
+	nameEnvironments(outcome, loaded.environments)
 	result := *loaded.result
 	result.Failure = outcome.Failure
 	result.IsQuiet = len(outcome.Violations) > 0 // they are printed in any case
@@ -51,6 +52,15 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 		gaps.Notes = notes.ForPeople
 	}
 	return r.finish(gaps, &result, err)
+}
+
+func nameEnvironments(outcome *scenario.Outcome, environments workspace.Environments) {
+	for _, r := range slices.Concat(outcome.Results, outcome.Before, outcome.Swept, outcome.NotSwept) {
+		r.Environments = environments.Declared(r.File, r.Name)
+	}
+	for _, sweep := range outcome.Sweeps {
+		sweep.Environments = environments.Declared(sweep.File, sweep.Name)
+	}
 }
 
 func undecidedError(outcome *scenario.Outcome) error {

@@ -16,13 +16,14 @@ import (
 
 // loadedSubjects is what a set of inputs has to simulate, and what it lacks.
 type loadedSubjects struct {
-	subjects []scenario.Subject
-	involved []workspace.Assignment
-	all      []workspace.Assignment // including those that --name leaves out
-	unedited []workspace.Assignment // all, as the files have them; nil without edits
-	edits    editEffects
-	gaps     inputs.Gaps
-	result   *output.Outcome // has the inputs that were not read
+	subjects     []scenario.Subject
+	involved     []workspace.Assignment
+	all          []workspace.Assignment // including those that --name leaves out
+	unedited     []workspace.Assignment // all, as the files have them; nil without edits
+	edits        editEffects
+	environments workspace.Environments
+	gaps         inputs.Gaps
+	result       *output.Outcome // has the inputs that were not read
 	// unsimulated says which traffic the limits would miss, so that they cannot pass. It is nil if they see all of it.
 	unsimulated error
 }
@@ -36,7 +37,8 @@ type subjectLoader struct {
 	gaps   inputs.Gaps
 	result *output.Outcome
 
-	unsimulated error
+	environments workspace.Environments
+	unsimulated  error
 }
 
 // load reads a set of inputs. It returns their gaps even with an error, which they may explain.
@@ -54,7 +56,9 @@ func (r *simulateRun) load(set *inputs.Set) (loadedSubjects, error) {
 		load = l.loadFleets
 	}
 	subjects, involved, err := load(set.Names)
-	return loadedSubjects{subjects: subjects, involved: involved, all: l.all, gaps: l.gaps, result: l.result, unsimulated: l.unsimulated}, err
+	return loadedSubjects{
+		subjects: subjects, involved: involved, all: l.all, environments: l.environments, gaps: l.gaps, result: l.result, unsimulated: l.unsimulated,
+	}, err
 }
 
 // checkAgainstFiles fails if --resolve or --output does not fit the files that the subjects come from.
@@ -72,6 +76,7 @@ func (l *subjectLoader) loadSubjects(paths []string) ([]scenario.Subject, []work
 	if err != nil {
 		return nil, nil, err
 	}
+	l.environments = inv.Environments()
 	if len(inv.Sidecars) > 0 { // other proxies in the input are not the caller
 		inv = workspace.JoinSidecars(inv.FirstCallers())
 	}

@@ -52,7 +52,9 @@ type description struct {
 
 // resultFields describes the variables of an expression.
 var resultFields = sync.OnceValue(func() map[string]description {
-	return describe(reflect.TypeFor[simulate.Result](), objects{}).fields
+	fields := describe(reflect.TypeFor[simulate.Result](), objects{}).fields
+	delete(fields, "environments") // only reports have it
+	return fields
 })
 
 // Variables returns the names of a result's fields, sorted.

@@ -4,13 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"path"
 	"path/filepath"
-	"slices"
-	"strings"
-
-	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
@@ -22,28 +16,15 @@ import (
 
 // environments finds those that list a file.
 type environments struct {
-	dir   string // of the settings; "" without any
-	plain map[string][]plan.Listing
-	globs map[string][]plan.Listing
+	dir      string // of the settings; "" without any
+	settings *config.File
 }
 
 func newEnvironments(scope *checkout.Scope, settings *config.File) environments {
-	e := environments{plain: map[string][]plan.Listing{}, globs: map[string][]plan.Listing{}}
 	if settings == nil {
-		return e
+		return environments{}
 	}
-
-	e.dir = scope.RealPath(filepath.FromSlash(settings.Dir))
-	for _, environment := range settings.Environments {
-		for layer, p := range environment.Paths {
-			listing := plan.Listing{Environment: environment.Name, Layer: layer}
-			e.plain[p.Pattern] = append(e.plain[p.Pattern], listing)
-			if strings.ContainsAny(p.Pattern, "*?[{") {
-				e.globs[p.Pattern] = append(e.globs[p.Pattern], listing)
-			}
-		}
-	}
-	return e
+	return environments{scope.RealPath(filepath.FromSlash(settings.Dir)), settings}
 }
 
 // relative returns the path from the settings to an absolute one, with slashes.
@@ -54,20 +35,9 @@ func (e environments) relative(file string) (_ string, ok bool) {
 
 // listingsOf returns the environments with a path that is a file, or a directory above it.
 func (e environments) listingsOf(file string) (listings []plan.Listing) {
-	name, ok := e.relative(file)
-	if len(e.plain) == 0 || !ok {
-		return nil
-	}
-
-	for ; path.Base(name) != ".."; name = path.Dir(name) {
-		listings = append(listings, e.plain[name]...)
-		if name == "." {
-			break
-		}
-		for _, glob := range slices.Sorted(maps.Keys(e.globs)) {
-			if doublestar.MatchUnvalidated(glob, name) {
-				listings = append(listings, e.globs[glob]...)
-			}
+	if name, ok := e.relative(file); ok {
+		for _, l := range e.settings.ListingsAt(name) {
+			listings = append(listings, plan.Listing(l))
 		}
 	}
 	return listings

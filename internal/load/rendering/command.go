@@ -29,6 +29,8 @@ type Command struct {
 	Environment string
 	// Dir leads from the directory of a Site to the one in which the command runs. It is "" for the same.
 	Dir string
+	// IsRetired is set if the new side of a comparison has changed or dropped the command, which may then fail there.
+	IsRetired bool
 }
 
 var namePrefix = lazy.Regexp(`^\s*(\w[\w.-]*)=`)

@@ -58,14 +58,17 @@ func (s Site) Run(ctx context.Context, commands []Command) Outputs {
 	return outputs
 }
 
-// RunBoth runs the commands for an old and a new version. A failure is no error if only the old version has it, or if the
-// chart or kustomization does not exist in that version.
+// RunBoth runs the commands for an old and a new version. A failure is no error if only the old version has it, if the
+// chart or kustomization does not exist in that version, or if the command is retired.
 func RunBoth(ctx context.Context, commands []Command, sites [2]Site) (outputs [2]Outputs, err error) {
 	parallel.For(len(sites), len(sites), func(i int) { outputs[i] = sites[i].Run(ctx, commands) })
 	if ctx.Err() != nil {
 		return outputs, ctx.Err()
 	}
 	for i, c := range commands {
+		if out := outputs[1][i]; out.err != nil && c.IsRetired {
+			out.Excused, out.Absent, out.err = out.err, true, nil
+		}
 		for side, site := range sites {
 			other := 1 - side
 			missing := func(dir string) bool { return site.Catalog.at(dir) == nil && sites[other].Catalog.at(dir) != nil }

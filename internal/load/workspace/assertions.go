@@ -259,13 +259,19 @@ func (w *Workspace) unmatched(uses []assertedUse, files []*File) (breaches []Bre
 	return breaches
 }
 
-// hidingTemplate names a template that may have further assignments for an environment, or returns nil.
+// hidingTemplate names a template or a failed rendering that may have further assignments for an environment, or returns nil.
 func (w *Workspace) hidingTemplate(environment string, files []*File) error {
 	for _, f := range files {
-		if !f.Unevaluated() {
+		isUnrendered := f.Rendering != nil && f.Rendering.Excused != nil
+		if !f.Unevaluated() && !isUnrendered {
 			continue
 		}
-		if names, _ := w.environmentsOf(f, f.Name, ""); environment == "" || slices.Contains(names, environment) {
+
+		switch names, _ := w.environmentsOf(f, f.Name, ""); {
+		case environment != "" && !slices.Contains(names, environment):
+		case isUnrendered:
+			return fmt.Errorf("%s cannot be rendered", f.Name)
+		default:
 			return fmt.Errorf("%s is a template", f.Name)
 		}
 	}

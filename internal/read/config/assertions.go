@@ -1,6 +1,7 @@
 package config
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/read/document"
@@ -16,28 +17,12 @@ type Assertion struct {
 	// The place of the pattern.
 	File string
 	Span diag.Span
+
+	names *regexp.Regexp
 }
 
 // Matches reports whether the pattern covers a name.
-func (a *Assertion) Matches(name string) bool {
-	first, rest, hasStar := strings.Cut(a.Pattern, "*")
-	name, hasFirst := strings.CutPrefix(name, first)
-	if !hasStar || !hasFirst {
-		return hasFirst && name == ""
-	}
-
-	for {
-		part, later, hasStar := strings.Cut(rest, "*")
-		if !hasStar {
-			return strings.HasSuffix(name, part)
-		}
-		_, after, found := strings.Cut(name, part)
-		if !found {
-			return false
-		}
-		name, rest = after, later
-	}
-}
+func (a *Assertion) Matches(name string) bool { return a.names.MatchString(name) }
 
 func (p *parser) assertions(n document.Node, environment string) {
 	p.pairs(n, func(key, value document.Node) {
@@ -47,6 +32,11 @@ func (p *parser) assertions(n document.Node, environment string) {
 			p.fail(key, "%q needs a list of conditions", key.Text())
 		}
 
+		names, err := regexp.Compile(`(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(key.Text()), `\*`, ".*") + "$")
+		if err != nil {
+			p.fail(key, "the name is too long, or not valid UTF-8")
+		}
+
 		for _, item := range items {
 			condition, isText := p.text(item)
 			if isText && p.known.CheckCondition != nil {
@@ -54,7 +44,7 @@ func (p *parser) assertions(n document.Node, environment string) {
 					p.fail(item, "%w", err)
 				}
 			}
-			p.asserted = append(p.asserted, Assertion{environment, key.Text(), condition, p.name, key.Span()})
+			p.asserted = append(p.asserted, Assertion{environment, key.Text(), condition, p.name, key.Span(), names})
 		}
 	})
 }

@@ -18,7 +18,11 @@ func TestAssertionMatches(t *testing.T) {
 		{"a*b*b", "axbxb", true},
 		{"c?rt", "cart", false},
 	} {
-		if got := (&Assertion{Pattern: tt.pattern}).Matches(tt.name); got != tt.want {
+		file, err := Parse(ProjectFile, []byte("assert: {'"+tt.pattern+"': [x]}"), Known{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := file.Assertions[0].Matches(tt.name); got != tt.want {
 			t.Errorf("%q for %q: got %v", tt.pattern, tt.name, got)
 		}
 	}

@@ -28,6 +28,7 @@ type File struct {
 	Environments []Environment
 	Assertions   []Assertion // of the project and of its environments
 	flags        map[string]Setting
+	listings     listings
 }
 
 // Override is what holds for some paths only; of two that fit a path, the later one wins.

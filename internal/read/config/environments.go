@@ -8,6 +8,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -87,17 +88,53 @@ func (p *parser) paths(n document.Node) (out []Path) {
 	return out
 }
 
-// includes reports whether the path is a file, or a directory above it. name is relative to File.Dir.
-func (p Path) includes(name string) bool {
-	for ; path.Base(name) != ".."; name = path.Dir(name) {
-		if name == "." || name == "/" {
-			return p.Pattern == name
-		}
-		if p.Pattern == name || doublestar.MatchUnvalidated(p.Pattern, name) {
-			return true
+// Listing says that an environment has a file through one of its paths.
+type Listing struct {
+	Environment string
+	Layer       int // the index of the path
+}
+
+// listings has those of all environments, by pattern.
+type listings struct {
+	byPattern map[string][]Listing
+	globs     []string
+}
+
+func indexPaths(environments []Environment) listings {
+	l := listings{byPattern: map[string][]Listing{}}
+	for _, e := range environments {
+		for layer, p := range e.Paths {
+			if l.byPattern[p.Pattern] == nil && strings.ContainsAny(p.Pattern, "*?[{") {
+				l.globs = append(l.globs, p.Pattern)
+			}
+			l.byPattern[p.Pattern] = append(l.byPattern[p.Pattern], Listing{e.Name, layer})
 		}
 	}
-	return false
+	return l
+}
+
+// ListingsOf is ListingsAt for a path that is absolute, or relative to the working directory.
+func (f *File) ListingsOf(name string) []Listing {
+	if f == nil {
+		return nil
+	}
+	return f.ListingsAt(f.relative(name))
+}
+
+// ListingsAt returns the paths that are a file, or a directory above it. name is relative to File.Dir. f may be nil.
+func (f *File) ListingsAt(name string) (all []Listing) {
+	for ; len(f.Declared()) > 0 && path.Base(name) != ".." && name != "/"; name = path.Dir(name) {
+		all = append(all, f.listings.byPattern[name]...)
+		if name == "." {
+			break
+		}
+		for _, glob := range f.listings.globs {
+			if doublestar.MatchUnvalidated(glob, name) {
+				all = append(all, f.listings.byPattern[glob]...)
+			}
+		}
+	}
+	return all
 }
 
 // Declared returns the environments. f may be nil.
@@ -113,18 +150,21 @@ const RenderingScheme = "render://"
 
 // EnvironmentsOf returns those that list a file, or whose rendering it is. f may be nil.
 func (f *File) EnvironmentsOf(name string) []Environment {
-	if len(f.Declared()) == 0 {
-		return nil
+	isListed := grouping.Set(f.ListingsOf(name), func(l Listing) string { return l.Environment })
+	if rendered, isRendering := strings.CutPrefix(name, RenderingScheme); isRendering {
+		isListed = map[string]bool{rendered: true}
 	}
+	return slices.DeleteFunc(slices.Clone(f.Declared()), func(e Environment) bool { return !isListed[e.Name] })
+}
 
-	rendered, isRendering := strings.CutPrefix(name, RenderingScheme)
-	relative := f.relative(name)
-	return slices.DeleteFunc(slices.Clone(f.Environments), func(e Environment) bool {
-		if isRendering {
-			return e.Name != rendered
+// CommandOf returns the one that renders an environment, or "". f may be nil.
+func (f *File) CommandOf(environment string) string {
+	for _, e := range f.Declared() {
+		if e.Name == environment {
+			return e.Render
 		}
-		return !slices.ContainsFunc(e.Paths, func(p Path) bool { return p.includes(relative) })
-	})
+	}
+	return ""
 }
 
 // clientOverride gives a file the clients of all its environments, if any of them chooses one.

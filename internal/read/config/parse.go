@@ -59,7 +59,7 @@ func parse(name string, data []byte, known Known) (*File, error) {
 			"overrides":    func(n document.Node) { file.Overrides = p.overrides(n) },
 		})
 	}
-	file.Assertions = p.asserted
+	file.Assertions, file.listings = p.asserted, indexPaths(file.Environments)
 	return file, errors.Join(p.errs...)
 }
 

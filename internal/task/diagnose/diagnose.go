@@ -19,6 +19,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
@@ -135,9 +136,30 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 	d.raiseRoots()
 	d.sortAndMerge()
 	d.completeTexts()
+	d.nameEnvironments()
 	d.addGeneralGaps()
 	d.Cluster = d.describeCluster()
 	return d.Report, errors.Join(inputErr, ctx.Err())
+}
+
+// nameEnvironments gives each cause those that have all its listed evidence or, if it has gathered several, any of it.
+func (d *diagnosis) nameEnvironments() {
+	environments := d.inv.Environments()
+	for _, c := range d.Causes {
+		counts, listed := map[string]int{}, 0
+		for _, e := range c.Evidence {
+			names := environments.Declared(e.File, c.Subject)
+			listed += min(len(names), 1)
+			for _, name := range names {
+				counts[name]++
+			}
+		}
+
+		c.Environments = slices.Sorted(maps.Keys(counts))
+		if common := slices.DeleteFunc(slices.Clone(c.Environments), func(name string) bool { return counts[name] < listed }); len(common) > 0 {
+			c.Environments = common
+		}
+	}
 }
 
 // add records a cause, and returns it or an equal one that was recorded before. A share can have the code of a fault, such

@@ -56,6 +56,8 @@ type Cause struct {
 	Message  string     `json:"message"`
 	Evidence []Evidence `json:"evidence"` // at most 20
 	Fix      string     `json:"fix"`
+	// Environments are those of the settings that have its evidence.
+	Environments []string `json:"environments,omitempty"`
 	// Because has the codes of the causes that the message names as the reasons for this one.
 	Because  []Code       `json:"because,omitempty"`
 	Measured *Measurement `json:"measured,omitempty"`

@@ -25,6 +25,9 @@ type SettingsOptions struct {
 	ChecksAssertions bool
 	IsWhole          bool   // both sides are the whole project
 	Name             string // of the only assignment that is compared, or ""
+
+	// CompareWithout compares the sides again, without some files. These are given by their absolute paths.
+	CompareWithout func(isOmitted func(side int, file string) bool) (*result.Report, error)
 }
 
 // ApplySettings gives the results their environments, and adds one for each assertion that the change breaks.
@@ -44,7 +47,9 @@ func ApplySettings(report *result.Report, before, after side.Side, o SettingsOpt
 	}
 
 	if len(o.Declared) > 0 {
-		p.reviewReplacements(report, before, after)
+		if err := p.judgeApart(report, before, after); err != nil {
+			return err
+		}
 	}
 	if o.ChecksAssertions {
 		broken, err := p.brokenAssertions(before, after)
@@ -97,32 +102,6 @@ func (p *placement) place(r *result.Result) {
 	}
 	if narrowed := slices.DeleteFunc(slices.Clone(r.Environments), func(name string) bool { return !touched[name] }); len(narrowed) > 0 {
 		r.Environments = narrowed
-	}
-}
-
-// reviewReplacements asks for a review of a new assignment that was compared with nothing, although it takes the place of an old one
-// in an environment.
-func (p *placement) reviewReplacements(report *result.Report, before, after side.Side) {
-	type member struct{ environment, name string }
-	files := map[member]string{}
-	for _, a := range before.Assignments {
-		for _, environment := range p.was.Of(a.File, a.Name) {
-			files[member{environment, a.Name}] = a.File
-		}
-	}
-
-	isAssignment := grouping.Set(after.Assignments, func(a workspace.Assignment) [2]string { return [2]string{a.File, a.Name} })
-	for _, r := range report.Results {
-		if r.OldFile != "" || r.Same() || !isAssignment[[2]string{r.NewFile, r.Name}] {
-			continue
-		}
-		for _, environment := range r.Environments {
-			if old := files[member{environment, r.Name}]; old != r.NewFile && p.now.Has(old) {
-				message := "the new hosts of " + result.TheSubject + " may replace those in " + old + ", and were not compared with them"
-				r.AskReview(result.ReasonNotCompared, r.FirstComputedChange(), message, "they can serve the same requests")
-				break
-			}
-		}
 	}
 }
 

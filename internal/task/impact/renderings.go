@@ -30,7 +30,9 @@ func compareParts(before, after side.Side, o match.Options) (*result.Report, err
 		if err != nil {
 			return nil, err
 		}
-		if failure := before.Workspace.Renderings().Named(name).Excused; failure != nil {
+		if failure := after.Workspace.Renderings().Named(name).Excused; failure != nil {
+			report = &result.Report{Results: []*result.Result{retiredCommand(name, failure)}}
+		} else if failure := before.Workspace.Renderings().Named(name).Excused; failure != nil {
 			report.Results = baseFailure(name, failure, report.Results)
 		}
 		all.Results = append(all.Results, report.Results...)
@@ -57,6 +59,12 @@ func baseFailure(name string, failure *rendering.Error, results []*result.Result
 		rejected := slices.ContainsFunc(r.Reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonRejected })
 		return !rejected && !r.IsRejected()
 	}), r)
+}
+
+// retiredCommand returns the result for a rendering whose new side is not known, because only the command of the base may run.
+func retiredCommand(name string, failure *rendering.Error) *result.Result {
+	u := result.Uncompared{Field: result.ReasonUnrendered, Text: "its old command fails on the new version: " + failure.Err.Error(), File: name}
+	return u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "the new command renders what you intend, or none is needed", "")
 }
 
 // namePlaces adds the template and the object to the places in renderings.

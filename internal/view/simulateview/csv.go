@@ -56,7 +56,8 @@ func simulationCSV(w io.Writer, s *Simulation, _ layout.Options) error {
 	if busy {
 		header = append(header, "busy_share")
 	}
-	_ = out.Write(header) // the writer keeps the error
+	environments := environmentColumn(slices.ContainsFunc(s.Results, hasEnvironments))
+	_ = out.Write(environments.addTitle(header)) // the writer keeps the error
 	for i, r := range s.Results {
 		var before map[endpointKey]float64
 		if s.Before != nil {
@@ -89,7 +90,7 @@ func simulationCSV(w io.Writer, s *Simulation, _ layout.Options) error {
 			if busy {
 				row = append(row, number(e.ShareUnderLoad()))
 			}
-			_ = out.Write(escape.CSVRow(row))
+			_ = out.Write(escape.CSVRow(environments.add(row, r.Environments)))
 		}
 	}
 	out.Flush()
@@ -111,12 +112,30 @@ func withWhatIfs(row, whatIfs []string) []string {
 	return append(row, strings.Join(cells, "; "))
 }
 
+// environmentColumn is set if a table ends with that column.
+type environmentColumn bool
+
+func hasEnvironments(r *simulate.Result) bool { return len(r.Environments) > 0 }
+
+func (c environmentColumn) addTitle(header []string) []string {
+	return c.add(header, []string{"environments"})
+}
+
+func (c environmentColumn) add(row, names []string) []string {
+	if !c {
+		return row
+	}
+	return append(row, strings.Join(names, " "))
+}
+
 // failuresCSV writes one row per failure.
 func failuresCSV(w io.Writer, results []*simulate.Result) error {
 	rows := [][]string{{"name", "file", "client", "failure", "failed", "lost", "to_dead", "untraced", "hottest", "hottest_share", "hottest_rate", "overloaded", "equivalent", "fail_reported", "fail_unreported"}}
 	if len(results[0].WhatIfs) > 0 {
 		rows[0] = append(rows[0], whatIfsColumn)
 	}
+	environments := environmentColumn(slices.ContainsFunc(results, hasEnvironments))
+	rows[0] = environments.addTitle(rows[0])
 	for _, r := range results {
 		for _, f := range r.Failures {
 			h := cmp.Or(f.Hottest, &simulate.HostLoad{})
@@ -131,7 +150,7 @@ func failuresCSV(w io.Writer, results []*simulate.Result) error {
 				r.Name, r.File, r.Client, f.Name, strconv.Itoa(f.Failed), number(f.Lost), number(f.ToDead), number(f.Untraced),
 				h.Address, number(h.Share), rate, overloaded, strings.Join(f.Equivalent, " "), number(f.FailReported), number(f.FailUnreported),
 			}
-			rows = append(rows, escape.CSVRow(withWhatIfs(row, r.WhatIfs)))
+			rows = append(rows, escape.CSVRow(environments.add(withWhatIfs(row, r.WhatIfs), r.Environments)))
 		}
 	}
 	return csv.NewWriter(w).WriteAll(rows)

@@ -76,7 +76,7 @@ func heightInRows(section *htmlreport.Section) int {
 func (a *answer) section() htmlreport.Section {
 	r := a.Result
 	s := htmlreport.Section{
-		Title: a.name(), Subtitle: layout.JoinNonEmpty(" · ", routeMatch(r), report.ClientTitle(r.Client), r.Policy, filePlace(r)),
+		Title: a.name(), Subtitle: layout.JoinNonEmpty(" · ", routeMatch(r), report.ClientTitle(r.Client), r.Policy, filePlace(r), environmentsOf(r.Environments)),
 		Status: a.statusCell(), Lead: subject{a}.headline(nil).html(), Assumptions: a.notes.Format(nil),
 	}
 	table := newShareTable(subject{a})

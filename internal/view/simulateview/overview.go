@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/view/layout"
 	"github.com/edsctl/edsctl/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -56,6 +57,7 @@ func overviewGrid(m layout.Medium, answers []*answer) layout.Grid {
 			break
 		}
 	}
+	t.addText("environment", false, func(a *answer) string { return phrase.List(a.Environments, phrase.Few) })
 	t.addText("client", false, func(a *answer) string { return report.ClientTitle(a.Client) })
 
 	if answers[0].Route != nil {

@@ -6,7 +6,9 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/scenario"
 	"github.com/edsctl/edsctl/internal/view/layout"
 	"github.com/edsctl/edsctl/internal/view/report"
@@ -95,6 +97,11 @@ func filePlace(r *simulate.Result) string {
 		return fmt.Sprintf("%s:%d", r.File, r.Line)
 	}
 	return r.File
+}
+
+// environmentsOf names some environments, or returns "" for none.
+func environmentsOf(names []string) string {
+	return strings.Trim(workspace.EnvironmentSuffix(names), " ()")
 }
 
 // traceBlocks shows where the hash keys go, and the computation. client follows their titles.

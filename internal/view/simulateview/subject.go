@@ -106,7 +106,7 @@ func (s subject) place() string {
 	}
 
 	policies := distinct(grouping.Map(s, func(a *answer) string { return a.Policy }))
-	parts := []string{filePlace(first.Result), clients, phrase.And(policies), first.question.Weighting}
+	parts := []string{filePlace(first.Result), environmentsOf(first.Environments), clients, phrase.And(policies), first.question.Weighting}
 	if lacksCluster(first.Result) {
 		parts = append(parts, "no --cluster")
 	}

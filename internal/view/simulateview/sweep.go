@@ -314,7 +314,8 @@ func (s *Sweeps) csv(w io.Writer) error {
 		header = append(header, whatIfsColumn)
 	}
 	out := csv.NewWriter(w)
-	_ = out.Write(header)
+	environments := environmentColumn(slices.ContainsFunc(s.Sweeps, func(s *simulate.Sweep) bool { return len(s.Environments) > 0 }))
+	_ = out.Write(environments.addTitle(header))
 	for _, sweep := range s.Sweeps {
 		clusters := make([]string, len(sweep.Priorities))
 		copy(clusters, sweep.Clusters)
@@ -323,7 +324,7 @@ func (s *Sweeps) csv(w io.Writer) error {
 			for j, level := range sweep.Priorities {
 				row := []string{sweep.Name, sweep.File, sweep.Client, sweep.Selector, strconv.Itoa(p.Failed), number(p.Percent), strconv.FormatUint(uint64(level), 10),
 					number(p.Shares[j]), number(p.Selection), number(p.Dropped), number(p.Unavailable), number(p.MaxEndpoint), strings.Join(panics(p, "P"), " "), clusters[j]}
-				_ = out.Write(escape.CSVRow(withWhatIfs(row[:width], sweep.WhatIfs)))
+				_ = out.Write(escape.CSVRow(environments.add(withWhatIfs(row[:width], sweep.WhatIfs), sweep.Environments)))
 			}
 		}
 	}

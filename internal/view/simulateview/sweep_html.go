@@ -48,7 +48,7 @@ func (s *Sweeps) html(w io.Writer, o layout.Options) error {
 
 func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
 	section := htmlreport.Section{
-		Title: s.Name, Subtitle: layout.JoinNonEmpty(" · ", report.ClientTitle(s.Client), "failing "+s.Selector, s.File),
+		Title: s.Name, Subtitle: layout.JoinNonEmpty(" · ", report.ClientTitle(s.Client), "failing "+s.Selector, s.File, environmentsOf(s.Environments)),
 		Status: htmlreport.Cell{Text: "no panic"}, Chart: sweepChart(s),
 	}
 	layout.AddToHTML(&section, sweepBlocks(s, "Steps"))

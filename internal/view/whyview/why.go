@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/internal/task/diagnose"
 	"github.com/edsctl/edsctl/internal/view/layout"
@@ -156,7 +157,7 @@ var effectColours = map[diagnose.Effect]layout.Style{
 
 func causeHeadline(c *diagnose.Cause) layout.Spans {
 	effect := layout.Span{Text: report.Spaced(c.Effect), Style: layout.Bold | effectColours[c.Effect], Markup: layout.AsStrong}
-	return layout.Spans{effect, {Text: ": " + layout.OneLine(c.Message) + " "}, layout.RuleSpan(string(c.Code))}
+	return layout.Spans{effect, {Text: ": " + layout.OneLine(c.Message+workspace.EnvironmentSuffix(c.Environments)) + " "}, layout.RuleSpan(string(c.Code))}
 }
 
 func (p *whyPage) cause(c *diagnose.Cause) {
