@@ -39,13 +39,18 @@ func (p *placement) judgeApart(report *result.Report, before, after side.Side) e
 			redo(r)
 		}
 	}
-	for _, rival := range p.rivals(report, before, after) {
-		if after.Workspace.ListsLater(rival.environment, rival.NewFile, rival.file) {
-			replaced[rival.environment] = append(replaced[rival.environment], workspace.AbsPath(rival.file))
-			redo(rival.Result)
-		} else {
-			message := "the new hosts of " + result.TheSubject + " may replace those in " + rival.file + ", and were not compared with them"
-			rival.AskReview(result.ReasonNotCompared, rival.FirstComputedChange(), message, "they can serve the same requests")
+	for _, rivals := range grouping.By(p.rivals(report, before, after), func(v rival) *result.Result { return v.Result }) {
+		isBeside := func(v rival) bool { return !after.Workspace.ListsLater(v.environment, v.NewFile, v.file) }
+		if i := slices.IndexFunc(rivals, isBeside); i >= 0 {
+			v := rivals[i]
+			message := "the new hosts of " + result.TheSubject + " may replace those in " + v.file + ", and were not compared with them"
+			v.AskReview(result.ReasonNotCompared, v.FirstComputedChange(), message, "they can serve the same requests")
+			continue
+		}
+
+		redo(rivals[0].Result)
+		for _, v := range rivals {
+			replaced[v.environment] = append(replaced[v.environment], workspace.AbsPath(v.file))
 		}
 	}
 
