@@ -147,7 +147,7 @@ func yamlBool(s string) (val, ok bool) {
 // ParseYAMLInt is yaml-cpp's conversion to int64: a C++ stream with the base taken from the prefix, which must be used up.
 func ParseYAMLInt(s string) (int64, bool) {
 	digits, neg := s, false
-	if digits[0] == '+' || digits[0] == '-' {
+	if strings.HasPrefix(s, "+") || strings.HasPrefix(s, "-") {
 		neg, digits = digits[0] == '-', digits[1:]
 	}
 
