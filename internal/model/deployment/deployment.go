@@ -12,14 +12,15 @@ type Deployment struct {
 	File      string         // the bootstrap's file, or else the first file
 	Bootstrap *eds.Bootstrap // nil if the input has none
 
-	set       *Set
-	clusters  map[string]*eds.Resource
-	listeners []eds.Listener
-	routes    []eds.RouteConfig
-	requested []eds.RouteConfig // see RequestedRouteConfigs
-	retired   []eds.RouteConfig
-	dumped    bool
-	unusable  []string // see ClientLacks
+	set        *Set
+	clusters   map[string]*eds.Resource
+	listeners  []eds.Listener
+	routes     []eds.RouteConfig
+	requested  []eds.RouteConfig // see RequestedRouteConfigs
+	retired    []eds.RouteConfig
+	dumped     bool
+	isFiltered bool     // its dump may leave out any cluster
+	unusable   []string // see ClientLacks
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
 	cdsResponses       int
 	hasServedListeners bool
@@ -69,7 +70,7 @@ func (d *Deployment) BorrowStatic(b *eds.Bootstrap) {
 // Complete reports whether the input has every cluster of the proxy. One CDS response counts, because a server has to list
 // every cluster in it. d may be nil.
 func (d *Deployment) Complete() bool {
-	return d != nil && (d.bootstrapIsComplete() || d.cdsResponses == 1)
+	return d != nil && !cmp.Or(d.whole, d).isFiltered && (d.bootstrapIsComplete() || d.cdsResponses == 1)
 }
 
 func (d *Deployment) bootstrapIsComplete() bool {

@@ -197,6 +197,10 @@ func (s *Set) addFile(f *eds.File) {
 		}
 	}
 
+	if state := f.State(); state != nil && state.SeemsFiltered && len(f.Resources) > 0 {
+		s.deployment(nil, f.Resources[0].Surroundings(), f.Name).isFiltered = true
+	}
+
 	listsAllClusters := f.AllClusters && len(f.Resources) > 0
 	if isEmptyCDSResponse(f) || listsAllClusters {
 		s.deployment(nil, f.Resources[0].Surroundings(), f.Name).cdsResponses++

@@ -166,6 +166,7 @@ type State struct {
 	Unchecked      []Check // for lack of evidence
 	Limit          string  // why checks were skipped, if there is one cause
 	ShowsListeners bool    // the pages list the listeners, even if there are none
+	SeemsFiltered  bool    // the dump lacks static resources of its bootstrap, and so may lack any other
 	Overrides      Stat    // above 0 if /runtime_modify has set a value, such as maintenance mode
 
 	Link       Link

@@ -59,6 +59,8 @@ func Inspect(p *Pages) *State {
 	in.CDSVersion = cmp.Or(in.stats.Of(CDSScope)["version_text"].Value, in.dump.CDS.Version)
 
 	in.collectClusters()
+	in.SeemsFiltered = !in.filtered && in.lacksStaticResources()
+	in.filtered = in.filtered || in.SeemsFiltered
 	in.connections()
 	in.readLink()
 	in.explainLostStreams()

@@ -30,8 +30,10 @@ type nodeWriter struct {
 	limit int // YAML aliases can expand without bound
 }
 
+// maxDepth is the depth below which values are written as null.
+const maxDepth = 64
+
 func (w *nodeWriter) write(n document.Node, depth int) {
-	const maxDepth = 64
 	switch v := envoyjson.ValueOf(n); {
 	case depth > maxDepth || len(w.text) > w.limit:
 		w.text = append(w.text, "null"...)
@@ -61,15 +63,18 @@ func (w *nodeWriter) writeObject(n document.Node, depth int) {
 			key = protoName(key)
 		}
 		switch key {
-		case "load_assignment", "metadata", "node", "static_resources", "match": // large, and not inspected
+		case "load_assignment", "metadata", "node", "match": // large, and not inspected
 			continue
 		}
 		w.separate()
 		w.writeString(key)
 		w.text = append(w.text, ':')
-		if key == "lb_endpoints" && k.Next().Target().First().IsValid() {
+		switch {
+		case key == "lb_endpoints" && k.Next().Target().First().IsValid():
 			w.text = append(w.text, "[{}]"...)
-		} else {
+		case key == "static_resources": // only the names of its resources are inspected
+			w.write(k.Next(), maxDepth-3)
+		default:
 			w.write(k.Next(), depth+1)
 		}
 	}

@@ -1,6 +1,7 @@
 package admindump
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 
@@ -19,6 +20,20 @@ func activeListeners(dump *Dump) []References {
 		}
 	}
 	return out
+}
+
+// lacksStaticResources reports whether the dump lacks a static cluster or listener of its bootstrap. That shows a name_regex, which
+// does not apply to the bootstrap.
+func (in *inspection) lacksStaticResources() bool {
+	type resource struct{ Name string }
+	var boot struct {
+		Static struct{ Clusters, Listeners []resource } `json:"static_resources"`
+	}
+	_ = json.Unmarshal(in.dump.Bootstrap, &boot) // without it, nothing shows a filter
+
+	isLeftOut := func(c resource) bool { return !in.exists(c.Name) || !in.clusters[c.Name].defined }
+	lacksClusters := in.dump.CDS.Present && slices.ContainsFunc(boot.Static.Clusters, isLeftOut)
+	return lacksClusters || in.dump.LDS.Present && len(in.dump.StaticListeners) < len(boot.Static.Listeners)
 }
 
 // findRoutesInUse needs a whole dump. Without an active listener from LDS, it may be one from which those were left out.

@@ -232,7 +232,7 @@ func (in *inspection) routeUpdates() {
 
 	// Without statistics, only the dump can show which route configurations have arrived.
 	in.skip(CheckRejections)
-	if !in.dump.RDS.Present {
+	if !in.dump.RDS.Present || in.filtered {
 		in.skip(CheckDelivery)
 		return
 	}
