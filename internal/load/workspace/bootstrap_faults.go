@@ -51,7 +51,7 @@ func envoyRefuses(r *validate.Resource) bool {
 	return kind == diag.Rejected || kind == diag.Crashes
 }
 
-// WithoutEDSFile returns the clusters that have no assignment because the file that they read was not found.
+// WithoutEDSFile returns the clusters whose EDS file was not found, and for which no input has another assignment.
 func (inv *Inventory) WithoutEDSFile() (clusters []*eds.Resource) {
 	isMissingFile := func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }
 	for _, f := range inv.Files {
@@ -61,6 +61,10 @@ func (inv *Inventory) WithoutEDSFile() (clusters []*eds.Resource) {
 		for _, r := range f.Used() {
 			if r.Cluster != nil && !canBeSimulated(r) && slices.ContainsFunc(r.Problems, isMissingFile) {
 				clusters = append(clusters, r)
+			}
+			isUnnamed := f.selection != nil && f.selection.outside[r.File]
+			if isUnnamed && r.NamedBy != nil && slices.ContainsFunc(r.NamedBy.Problems, isMissingFile) {
+				clusters = append(clusters, r.NamedBy)
 			}
 		}
 	}
