@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -18,8 +19,9 @@ func TestEachLibraryGetsItsOwnAnswer(t *testing.T) {
 	for _, c := range librarycase.All() {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			if err := c.Write(dir, librarycase.Ports{A: 8001, B: 8002, C: 8003, V6: 8004}); err != nil {
+			dir, sound := t.TempDir(), t.TempDir()
+			ports := librarycase.Ports{A: 8001, B: 8002, C: 8003, V6: 8004}
+			if err := errors.Join(c.Write(dir, ports), (&librarycase.Case{Name: c.Name}).Write(sound, ports)); err != nil {
 				t.Fatal(err)
 			}
 
@@ -27,6 +29,10 @@ func TestEachLibraryGetsItsOwnAnswer(t *testing.T) {
 			for _, library := range diag.AllLibraries.Selected() {
 				client := "--client=" + library.String()
 				expectStopped(t, &c, c.Stops.Has(library), "validate", dir, client)
+				if c.Stops.Has(library) {
+					expectRun(t, 1, "^FAIL", "diff", sound, dir, "--gate=harm", client)
+					expectRun(t, 1, "^FAIL", "diff", sound, dir, "--gate=harm")
+				}
 
 				stdout, _, _ := runMain(t, "simulate", dir, client, "-o=json", "--route="+c.Name+"/a.B/C")
 				handled, ofA := sharesIn(t, stdout)

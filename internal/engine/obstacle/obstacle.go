@@ -191,6 +191,11 @@ func StopsMoreLibraries(old, f *diag.Finding) bool {
 	return old != nil && f != nil && rejectingLibraries(f)&^rejectingLibraries(old) != 0
 }
 
+// SparesLibrary reports whether a selected library of gRPC accepts what a finding, which may be nil, is about.
+func SparesLibrary(f *diag.Finding) bool {
+	return f != nil && slices.ContainsFunc(f.ByLibrary, func(group diag.LibraryEffect) bool { return group.Effect < diag.Reject })
+}
+
 func rejectingLibraries(f *diag.Finding) (libraries diag.Libraries) {
 	if f.ByLibrary == nil && f.Clients[diag.GRPC].Effect >= diag.Reject {
 		return diag.AllLibraries

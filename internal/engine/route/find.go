@@ -29,6 +29,14 @@ type Flow struct {
 	host    *routev3.VirtualHost
 	index   int   // of the route in host; -1 if host has a matcher tree
 	rivals  []int // see WithRivals
+
+	isAssumedAccepted bool
+}
+
+// AsAccepted returns a copy of the flow whose routes are followed even by a library of gRPC that rejects them.
+func (f Flow) AsAccepted() *Flow {
+	f.isAssumedAccepted = true
+	return &f
 }
 
 // Chain returns the filter chain that the flow passes.

@@ -95,7 +95,7 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 		}
 	}
 
-	if s.Verdict = c.representative().verdict(client, o); s.Verdict != nil {
+	if s.Verdict = c.representative().verdict(client, o, f.isAssumedAccepted); s.Verdict != nil {
 		return s
 	}
 	if client == diag.Envoy && !s.admits(f.entry) {
@@ -159,7 +159,7 @@ func (s *splitter) admits(e entry) bool {
 
 // verdict returns why the client does not use the chain, or nil if it does. Of several libraries, it speaks for the one that gives
 // the shares: validation has the verdict of all, and the gate needs the shares despite an old rejection by another.
-func (c *chain) verdict(client diag.Client, o *simulate.Options) *diag.Verdict {
+func (c *chain) verdict(client diag.Client, o *simulate.Options, isAssumedAccepted bool) *diag.Verdict {
 	switch {
 	case client == diag.Envoy:
 		return nil
@@ -167,6 +167,8 @@ func (c *chain) verdict(client diag.Client, o *simulate.Options) *diag.Verdict {
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC supports HTTP routes only"}
 	case c.isOnlyForEnvoy:
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC clients use only API listeners"}
+	case isAssumedAccepted:
+		return nil
 	}
 	if why := c.grpcRejection(grpclib.Client{Library: o.Libraries.First(), Env: o.Getenv}); why != "" {
 		return &diag.Verdict{Kind: diag.Rejected, Message: why}

@@ -94,3 +94,11 @@ func (t *Table) findByTarget(r Request, listener string) (*Flow, error) {
 func severalListeners(names []string) error {
 	return fmt.Errorf("several listeners could receive the request: %s", phrase.List(names, phrase.Many))
 }
+
+// TargetHost is the function TargetHost for the chain, with the target in place of known. That is "" if it is unknown.
+func (o *Outline) TargetHost(library diag.Library) (host *routev3.VirtualHost, target string) {
+	if host, known := TargetHost(o.chain.Chain, library); known {
+		return host, o.chain.target()
+	}
+	return nil, ""
+}

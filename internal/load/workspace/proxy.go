@@ -88,13 +88,15 @@ func (p *Proxy) SimulateAsAccepted(flow *route.Flow, client diag.Client, o *simu
 	if slices.ContainsFunc(p.sectionsOf(flow), section.hidesRouting) {
 		return p.Simulate(flow, client, o)
 	}
-	return p.simulate(flow, client, o, nil, false)
+	return p.simulate(flow.AsAccepted(), client, o, nil, false)
 }
 
 func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Options, rejection *coverage.Decision, undecoded bool) (*simulate.Result, error) {
 	split := flow.Split(client, route.Runtime(p.Bootstrap, o), o)
 	if note, warming := p.warming(flow); warming {
 		split = unavailable(split, note)
+	} else if client == diag.Envoy && route.MatchesNoConnection(flow.Chain().Listener) {
+		split = unavailable(split, diag.Notef("connection-closed", "no filter chain of listener %s can match, because it has no TLS inspector", flow.Chain().ListenerName()))
 	} else {
 		p.failWithoutResources(flow, split)
 	}

@@ -16,6 +16,7 @@ import (
 type domainMove struct {
 	from, to *node
 	isListed bool // the old virtual host named the domain, and did not just match it by a wildcard
+	isTarget bool // they are all calls of an API listener, so their shifts count too
 }
 
 // canFollow is false if the lists of routes do not decide what happens to the requests. A stricter require_tls redirects them.
@@ -63,7 +64,7 @@ func (c *chainComparison) followDomain(domain string, m domainMove) error {
 		if err != nil {
 			return err
 		}
-		if losesRequests(r) {
+		if losesRequests(r) || m.isTarget && len(r.Traffic) > 0 {
 			describeMovedDomain(r, domain, m.to, now)
 			c.Add(r)
 		}

@@ -51,7 +51,7 @@ func (c *chainComparison) compareFirstChain(was, now node) (*sharedRoutes, error
 }
 
 func (c *chainComparison) compareLaterChain(was, now node, shared *sharedRoutes) error {
-	if shared.repeatsConfig {
+	if shared.repeatsConfig || len(c.targetSwitches(was, now, shared.hosts)) > 0 { // each listener has its own target
 		if err := c.compareOwn(was, now, shared.hosts, nil); err != nil {
 			return err
 		}

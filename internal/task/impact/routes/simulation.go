@@ -21,7 +21,8 @@ import (
 )
 
 // simulateFlows follows a flow of each side. If now is nil, the requests match no route. The errors of the clusters are left
-// out unless one stops the traffic, and those of the listener and its routes if both versions are rejected.
+// out unless one stops the traffic, and those of the listener and its routes if both versions are rejected, or if some
+// library of gRPC has accepted the old one.
 func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client) (before, after *simulate.Result, err error) {
 	old, current := c.proxies.Old, c.proxies.New
 	after = &simulate.Result{Name: was.Name, Verdict: diag.Accept, Unavailable: 1}
@@ -33,7 +34,12 @@ func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client
 	}
 
 	acceptListener := now == nil || !after.Accepted() || current.Routing.Rejects(now, client)
-	before, err = followFlow(old, was, client, acceptListener, func() bool { return false })
+	neverStops := func() bool { return false }
+	before, err = followFlow(old, was, client, acceptListener, neverStops)
+	if err == nil && client == diag.GRPC && isRejected(before) && obstacle.SparesLibrary(before.Cause) {
+		before, err = followFlow(old, was, client, true, neverStops)
+	}
+
 	reachesEnvoy := now != nil && client == diag.Envoy && after.Accepted()
 	if err != nil || !reachesEnvoy {
 		return before, after, err
