@@ -132,6 +132,7 @@ func (s *run) prepare(r *eds.Resource) error {
 		_, s.kind = describeCluster(clusterOf(changed), changed.Source)
 	}
 	s.resource, s.outages = changed, what.outages
+	s.cutOffUnconnectable()
 	if s.ignoresLocalityWeights() {
 		s.o = new(*s.o)
 		s.o.LocalityWeighted = new(false)

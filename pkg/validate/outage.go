@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -93,13 +94,11 @@ func mayBeSpare(c *lint.Context, f fault) bool {
 	demand := route.DemandFor(c.Deployment, c.Resource, func(proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
 		return hasStandIn(c, f, proxy, aggregate)
 	})
-	b := c.Resource.Surroundings()
-	onlyCountsProxies := b != nil && b.LocalClusterName == c.ClusterName()
 	switch {
-	case isIdled, f == noRealHost && onlyCountsProxies:
+	case isIdled:
 		return demand < route.CertainDemand
 	case f == noRealHost:
-		return demand < route.AssumedDemand
+		return demand.AllowsPlaceholders(c.Resource)
 	}
 	return demand == route.NoDemand
 }
@@ -107,8 +106,7 @@ func mayBeSpare(c *lint.Context, f fault) bool {
 // hasStandIn reports whether another member of an aggregate cluster may serve in place of one with a fault. A later member does so
 // only if the fault makes the hosts unhealthy.
 func hasStandIn(c *lint.Context, f fault, proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
-	isChecked := c.Cluster != nil && (len(c.Cluster.Message.GetHealthChecks()) > 0 || c.Cluster.Message.GetOutlierDetection() != nil)
-	failsOver := f == badHealth || f != closedBreaker && isChecked
+	failsOver := f == badHealth || f != closedBreaker && leavesDeadHosts(c, proxy)
 
 	for _, name := range policy.AggregateMembers(aggregate.Message) {
 		switch {
@@ -121,13 +119,26 @@ func hasStandIn(c *lint.Context, f fault, proxy *deployment.Deployment, aggregat
 	return false
 }
 
-// mayServe is false for a member of an aggregate cluster that is missing, is skipped, or has no host in service.
+// leavesDeadHosts reports whether requests may stop going to a member of an aggregate cluster to whose hosts all connections fail.
+func leavesDeadHosts(c *lint.Context, proxy *deployment.Deployment) bool {
+	if c.Cluster == nil {
+		return false
+	}
+
+	cluster, hosts := c.Cluster.Message, hostload.HostsOf(c.Resource)
+	unchecked := slices.DeleteFunc(slices.Clone(hosts), func(h hostload.Host) bool { return failover.Checked(cluster, h.GetEndpoint()) })
+	ejectsAll := cluster.GetOutlierDetection() != nil && failover.MaxEjections(cluster, len(hosts), proxy.Bootstrap.Runtime()).Limit >= len(unchecked)
+	isChecked := len(cluster.GetHealthChecks()) > 0 && len(unchecked) == 0
+	return isChecked || ejectsAll || proxy.RetriesOtherPriorities(c.ClusterName())
+}
+
+// mayServe is false for a member of an aggregate cluster that is missing, is skipped, or has no host in service that Envoy can reach.
 func mayServe(proxy *deployment.Deployment, member string) bool {
 	r := proxy.Assignment(member)
 	switch {
 	case r == nil:
 		return !proxy.Lacks(member) || proxy.Bootstrap == nil
-	case r.IsAggregate():
+	case r.IsAggregate(), failover.ReachesNoHost(r), r.Cluster != nil && len(failover.RefusedKeepalives(r.Cluster.Message, r.Assignment)) > 0:
 		return false
 	case r.Kind() != eds.KindAssignment:
 		return true

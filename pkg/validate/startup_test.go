@@ -28,13 +28,13 @@ func TestStartUp(t *testing.T) {
 	}
 	for _, c := range suite.Cases {
 		var rules []string
-		for i, f := range seriousFindings(suite.Bootstrap(c, map[string]string{"ADMIN": "9901", "LISTENER": "80", "BACKEND": "8080", "PIPE": "/run/web"}), diag.Envoy) {
+		for _, f := range seriousFindings(suite.Bootstrap(c, map[string]string{"ADMIN": "9901", "LISTENER": "80", "BACKEND": "8080", "PIPE": "/run/web"}), diag.Envoy) {
 			rules = append(rules, f.Rule)
 			says := f.Clients[diag.Envoy].Message
 			if stops := c.Error != ""; stops != f.IsInvalid() || !strings.Contains(says, c.Error) {
 				t.Errorf("%s: got a finding of severity %s with Envoy's error %q, want the error %q", c.Name, f.Severity, says, c.Error)
 			}
-			if isOutage := c.Outage && i == 0; f.FailsRequests != isOutage || isOutage && f.Severity != diag.Error {
+			if isOutage := c.Outage && f.Rule == rules[0]; f.FailsRequests != isOutage || isOutage && f.Severity != diag.Error {
 				t.Errorf("%s: got a finding of severity %s that fails requests: %t, want %t", c.Name, f.Severity, f.FailsRequests, c.Outage)
 			}
 		}

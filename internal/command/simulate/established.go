@@ -8,10 +8,12 @@ import (
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -112,4 +114,38 @@ func (l *subjectLoader) undefinedClustersError(inv *workspace.Inventory) error {
 
 	const format = "--max-failed would not count the traffic to clusters that the input does not define (%s)"
 	return hint.With(exit.Usagef(format, phrase.List(grouping.Distinct(names), phrase.Few)), "add --routes to count it, or choose a cluster with --name")
+}
+
+// findOutage returns an outage that validate reports, if --max-failed is about all traffic of the input as it is. It may return nil.
+func (l *subjectLoader) findOutage(inv *workspace.Inventory) *diag.Finding {
+	o := l.shared
+	isNarrowed := l.name != "" || l.Route != "" || l.Listener != "" || len(o.MetadataMatch) > 0 || len(inv.Sidecars) > 0
+	isChanged := scenario.HasWhatIfs(o) || len(o.Runtime) > 0 || o.AsDocumented
+	if !l.maxFailed.IsSet || isNarrowed || isChanged {
+		return nil
+	}
+
+	for _, f := range inv.Files {
+		if f.Referenced || f.Err != nil || f.Unevaluated() {
+			continue
+		}
+		for _, finding := range f.Report().Findings {
+			level, isSet := f.Profile.Validation.RuleLevels[finding.Rule]
+			if finding.FailsRequests && (!isSet || level == diag.Error) {
+				return &finding
+			}
+		}
+	}
+	return nil
+}
+
+// unseenOutageError keeps --max-failed from passing if no result shows an outage, such as that of a filter. outage may be nil.
+func unseenOutageError(outage *diag.Finding, results []*simulate.Result) error {
+	hasFailures := func(r *simulate.Result) bool { return r.Outcome != nil && r.Outcome.Failed > 0 }
+	if outage == nil || slices.ContainsFunc(results, hasFailures) {
+		return nil
+	}
+
+	err := exit.Usagef("--max-failed would not count the requests that fail because of %s: %s [%s]", obstacle.Place(outage), outage.Message, outage.Rule)
+	return hint.With(err, "correct that error, or choose other traffic with --name or --route")
 }

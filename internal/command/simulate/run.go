@@ -62,7 +62,7 @@ func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, a
 	}
 	outcome, err := r.runPlan(loaded.subjects)
 	if err == nil && outcome.Failure == "" { // a run that fails anyway has its answer
-		err = loaded.unsimulated
+		err = cmp.Or(loaded.unsimulated, unseenOutageError(loaded.outage, outcome.Results))
 	}
 	if err != nil {
 		return r.finish(loaded.gaps, loaded.result, err)

@@ -26,6 +26,7 @@ type loadedSubjects struct {
 	result       *output.Outcome // has the inputs that were not read
 	// unsimulated says which traffic the limits would miss, so that they cannot pass. It is nil if they see all of it.
 	unsimulated error
+	outage      *diag.Finding // see findOutage
 }
 
 // subjectLoader collects the gaps during one call of load.
@@ -39,6 +40,7 @@ type subjectLoader struct {
 
 	environments workspace.Environments
 	unsimulated  error
+	outage       *diag.Finding
 }
 
 // load reads a set of inputs. It returns their gaps even with an error, which they may explain.
@@ -57,7 +59,8 @@ func (r *simulateRun) load(set *inputs.Set) (loadedSubjects, error) {
 	}
 	subjects, involved, err := load(set.Names)
 	return loadedSubjects{
-		subjects: subjects, involved: involved, all: l.all, environments: l.environments, gaps: l.gaps, result: l.result, unsimulated: l.unsimulated,
+		subjects: subjects, involved: involved, all: l.all, environments: l.environments, gaps: l.gaps, result: l.result,
+		unsimulated: l.unsimulated, outage: l.outage,
 	}, err
 }
 
@@ -85,6 +88,7 @@ func (l *subjectLoader) loadSubjects(paths []string) ([]scenario.Subject, []work
 }
 
 func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	l.outage = cmp.Or(l.outage, l.findOutage(inv))
 	if l.UsesRoutes() {
 		return l.routeSubjects(inv)
 	}

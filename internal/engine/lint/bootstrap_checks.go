@@ -2,10 +2,8 @@ package lint
 
 import (
 	"fmt"
-	"slices"
 
-	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
-
+	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -90,23 +88,9 @@ func internalListener(c *Context, report func(diag.Problem)) {
 				report(c.unreachable(problemf(rule, at, "listener %q is reached only with the bootstrap extension envoy.bootstrap.internal_listener", name)))
 				return
 			}
-			if lacksInternalListener(c.Bootstrap, name) {
+			if failover.LacksInternalListener(c.Bootstrap, name) {
 				report(c.unreachable(problemf(rule, at, "the bootstrap has no internal listener named %q, so connections to this endpoint fail", name)))
 			}
 		}
 	}
-}
-
-// lacksInternalListener reports whether a bootstrap has all listeners of its proxy, and no internal one with the name.
-func lacksInternalListener(b *eds.Bootstrap, name string) bool {
-	dynamic := b.Message.GetDynamicResources()
-	hasLDS := dynamic.GetLdsConfig() != nil || dynamic.GetLdsResourcesLocator() != ""
-	if b.Message == nil || hasLDS || name == "" || eds.HasPlaceholder(name) {
-		return false
-	}
-
-	return !slices.ContainsFunc(b.Message.GetStaticResources().GetListeners(), func(l *listenerv3.Listener) bool {
-		mayHaveName := l.GetName() == name || eds.HasPlaceholder(l.GetName())
-		return mayHaveName && l.GetInternalListener() != nil
-	})
 }

@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -126,7 +127,7 @@ var broadcast = netip.AddrFrom4([4]byte{255, 255, 255, 255})
 
 // socketFields reports fields of a socket address without effect, and port 0.
 func (w *walk) socketFields(s *corev3.SocketAddress, path func() diag.Path) {
-	if hasPortZero(s) {
+	if failover.HasPortZero(s) {
 		p := w.c.unreachable(problemf("port-zero", path().Field("socket_address.port_value"), "port_value is 0: no connection can be made to it"))
 		p.GRPC.Effect = p.Envoy.Effect
 		w.report(p)

@@ -36,7 +36,7 @@ type Context struct {
 	library       diag.Library                      // the one that the checks describe; see ForLibrary
 	policies      [len(diag.Clients)]*policy.Config // read when first asked for
 	isCDSMissing  *bool                             // see lacksCDS
-	isUnreachable *bool                             // see reachesNoHost
+	isUnreachable *bool                             // see unreachable
 	labels        labelindex.Cache
 }
 

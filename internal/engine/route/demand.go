@@ -66,6 +66,15 @@ func DemandFor(d *deployment.Deployment, r *eds.Resource, hasStandIn StandIn) De
 	return demand
 }
 
+// AllowsPlaceholders reports whether a cluster with this demand may do without a real host. A proxy only counts the hosts of its
+// local cluster, so nothing is assumed to need those.
+func (d Demand) AllowsPlaceholders(r *eds.Resource) bool {
+	if b := r.Surroundings(); b != nil && b.LocalClusterName == r.ClusterName() {
+		return d < CertainDemand
+	}
+	return d < AssumedDemand
+}
+
 // IsCertainTarget reports whether a route or TCP proxy is certain to send requests to a cluster, which need not exist. d may be nil.
 func IsCertainTarget(d *deployment.Deployment, cluster string) bool {
 	return slices.ContainsFunc(d.Senders(cluster), func(s deployment.Sender) bool { return demandOf(d, s) == CertainDemand })

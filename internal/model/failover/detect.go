@@ -14,7 +14,9 @@ import (
 func Checked(c *clusterv3.Cluster, e *endpointv3.Endpoint) bool {
 	config := e.GetHealthCheckConfig()
 	elsewhere := config.GetAddress() != nil && config.GetAddress().GetSocketAddress().GetAddress() != e.GetAddress().GetSocketAddress().GetAddress()
-	return len(c.GetHealthChecks()) > 0 && !config.GetDisableActiveHealthCheck() && !elsewhere
+	checkPort := cmp.Or(config.GetPortValue(), config.GetAddress().GetSocketAddress().GetPortValue())
+	missesPortZero := checkPort != 0 && HasPortZero(e.GetAddress().GetSocketAddress())
+	return len(c.GetHealthChecks()) > 0 && !config.GetDisableActiveHealthCheck() && !elsewhere && !missesPortZero
 }
 
 // CheckDelay returns the longest time that a cluster's health check takes to notice refused connections, without jitter.

@@ -422,6 +422,35 @@ cases:
     CLUSTER: '$CLOSED'
   rule: circuit-breaker-zero aggregate-member-without-health-source
   status: 200
+- name: port 0 in both members
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'web, spare'
+    SOUND: '$PORT_0'
+    CLUSTER: 'outlier_detection: {max_ejection_percent: 100}'
+  rule: port-zero port-zero
+  outage: true
+  status: 503
+- name: port 0 in a first member that cannot be ejected
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'web, spare'
+    ADDRESS: '$PORT_0'
+    CLUSTER: 'outlier_detection: {}'
+  rule: port-zero outlier-ejection-limit
+  outage: true
+  status: 503
+- name: port 0 in a first member that fails its health check
+  set:
+    CLUSTERS: '$AGGREGATE'
+    ROUTE: 'cluster: both'
+    MEMBERS: 'web, spare'
+    ADDRESS: '$PORT_0'
+    CLUSTER: 'health_checks: [{timeout: 1s, interval: 1s, unhealthy_threshold: 1, healthy_threshold: 1, tcp_health_check: {}}]'
+  rule: port-zero
+  status: 200
 - name: no usable host in the first member
   set:
     CLUSTERS: '$AGGREGATE'
