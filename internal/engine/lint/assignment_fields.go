@@ -29,6 +29,7 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 		p := problemf("eds-no-endpoints", root.Field("endpoints"), "the assignment has no endpoints: Envoy removes all existing ones")
 		if c.Resource.IsLoadedByPath() && !c.onlyGRPC() && !isBlackHole(c.ClusterName()) {
 			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), c.showsHosts(c.Resource)
+			p.Hint = `if a program fills the file at run time, write only "resources: []" in it`
 		}
 		report(p)
 	}

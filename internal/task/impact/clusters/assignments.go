@@ -157,7 +157,7 @@ func (c *Comparer) judgeUpdate(r *result.Result, u *update) error {
 		u.subsets = c.subsetUseOf(u)
 		u.applySubsets(r)
 		if !u.routes.areLent && u.routes.now.FilterChoosesAll() {
-			measure.DoubtSubsets(r, func(*diff.Traffic) bool { return measure.LacksOnlySubset(u.New) })
+			measure.DoubtSubsets(r, result.CheckFilter, func(*diff.Traffic) bool { return measure.LacksOnlySubset(u.New) })
 		}
 	}
 

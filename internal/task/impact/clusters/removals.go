@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -17,7 +18,7 @@ import (
 // shows that nothing does.
 func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 	proxies := c.ProxiesOf(removed)
-	if c.BootstrapRemoved(proxies) || c.Unlinked.LedTo(removed.File, removed.Start().Line) {
+	if c.BootstrapRemoved(proxies) || c.Unlinked.LedTo(removed.File, removed.Start().Line) || leavesSeed(removed, proxies.New) {
 		return
 	}
 	if cluster := removed.Cluster; cluster != nil && c.Unlinked.LedTo(cluster.File, cluster.Node.Span().Start.Line) {
@@ -48,6 +49,12 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("nothing outside the input uses it"))
 	}
 	c.reviewOpenConnections(r, r.Changes[0], removed, proxies)
+}
+
+// leavesSeed reports whether an assignment without hosts is removed from a file that its cluster still reads. p may be nil.
+func leavesSeed(removed *eds.Resource, p *side.Proxy) bool {
+	wasEmpty := len(hostload.HostsOf(removed)) == 0 && !hostload.MayHaveHostInService(removed.Assignment)
+	return wasEmpty && removed.IsLoadedByPath() && p != nil && p.Assignment(removed.ClusterName()) != nil
 }
 
 // wasRival reports whether an old resource is in a key that several ConfigMaps had, and that is now followed to the remaining one.

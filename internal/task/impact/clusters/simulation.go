@@ -8,12 +8,14 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/base/stage"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/grpclib"
+	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -38,6 +40,7 @@ func (c *Comparer) simulateUpdate(r *result.Result, u *update) error {
 		return err
 	}
 	c.noteGRPCOutage(r, u)
+	c.noteGRPCWeights(r, u)
 	still := stillRejected(r.Traffic, c.Errors)
 	if still == nil {
 		return c.judgeUpdate(r, u)
@@ -75,6 +78,21 @@ func (c *Comparer) noteGRPCOutage(r *result.Result, u *update) {
 	if stopped != 0 {
 		c.Report.Notes.Add(diag.Notef("grpc-outage", "the change is judged for Envoy, but would fail every call to %s with %s; if that is a client, use --client all",
 			r.Name, phrase.Client(stopped.String())))
+	}
+}
+
+// noteGRPCWeights mentions changed locality weights that Envoy ignores and gRPC follows, if nothing shows the client.
+func (c *Comparer) noteGRPCWeights(r *result.Result, u *update) {
+	if u.New == nil || u.New.Cluster == nil || !u.NewUse.HasDefaultClient || slices.Contains(u.Clients(), diag.GRPC) {
+		return
+	}
+
+	proxy := u.NewUse.Deployment
+	showsEnvoy := u.New.Surroundings() != nil || proxy != nil && len(proxy.Listeners()) > 0
+	changesWeights := slices.ContainsFunc(r.Changes, func(change diff.Change) bool { return change.Kind == diff.LocalityWeight })
+	if config := policy.ForEnvoy(u.New.Cluster.Message, envoyapi.NewestEnvoy); changesWeights && !showsEnvoy && !config.LocalityWeights() {
+		c.Report.Notes.Add(diag.Notef("grpc-weights",
+			"the change is judged for Envoy, which ignores the locality weights of %s; if gRPC is a client, use --client all", r.Name))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/labelindex"
@@ -155,8 +156,13 @@ func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, 
 // harmTo compares the results for the requests of one route.
 func (u *update) harmTo(s route.Selection, before, after *simulate.Result) (_ result.SubsetHarm, found bool) {
 	failures := hostload.CompareFailures(before, after)
-	if s.FilterMayChooseSubset() && measure.OnlyLacksHosts(before, after) && measure.LacksOnlySubset(u.New) {
-		return result.SubsetHarm{Kind: result.RouteMayFail, Failures: failures}, true
+	matches := grouping.Map(s.Subsets, func(subset route.Subset) map[string]any { return subset.Match })
+	switch {
+	case !measure.OnlyLacksHosts(before, after):
+	case s.FilterMayChooseSubset() && measure.LacksOnlySubset(u.New):
+		return result.SubsetHarm{Kind: result.RouteMayFail, Failures: failures, Check: result.CheckFilter}, true
+	case measure.HasOpenLabels(u.New, matches...):
+		return result.SubsetHarm{Kind: result.RouteMayFail, Failures: failures, Check: result.CheckLabels}, true
 	}
 	return result.SubsetHarm{Kind: result.RouteFails, Failures: failures}, failures.Rise()
 }

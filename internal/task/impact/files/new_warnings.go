@@ -102,7 +102,7 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 		if c.Generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
 			continue
 		}
-		isHarmful := subscription.IsCutOff(f) || isEmptySubset(&f) && f.FailsRequests || !match.IncludesEnvoy(match.ClientsOfFiles(p)) && harmsGRPC(&f)
+		isHarmful := subscription.IsCutOff(f) || isUnshownOutage(&f) || !match.IncludesEnvoy(match.ClientsOfFiles(p)) && harmsGRPC(&f)
 		isInNewBuild := c.New.Workspace.IsBuild() && !c.Old.Workspace.IsBuild()
 		isHarmful = isHarmful || isInNewBuild && f.FailsRequests && f.Severity == diag.Error
 		warnings = append(warnings, result.Warning{Finding: f, About: resourceOf(p.New, &f), Harmful: isHarmful})
@@ -120,11 +120,15 @@ func (c *Comparer) formerRoots(p result.FilePair) []*workspace.File {
 	return slices.DeleteFunc(grouping.Distinct(roots), func(f *workspace.File) bool { return f == nil })
 }
 
-// harmsGRPC reports the errors for which no rejection stands: gRPC has no verdict on a text that cannot be parsed, grpc-go
-// accepts a malformed address, and grpc-java accepts a retry policy with which it fails calls.
+// isUnshownOutage reports whether validate fails a finding as an outage, and the traffic does not show those failures.
+func isUnshownOutage(f *diag.Finding) bool {
+	return f.FailsRequests && (!result.IsLossRule(f.Rule) || isEmptySubset(f))
+}
+
+// harmsGRPC reports the errors for which no rejection stands: gRPC has no verdict on a text that cannot be parsed, and grpc-go
+// accepts a malformed address.
 func harmsGRPC(f *diag.Finding) bool {
-	failsRoute := f.FailsRequests && f.Rule == "grpc-routing-invalid"
-	return f.Severity == diag.Error && (failsRoute || decode.IsFatal(f.Rule) || coverage.IsMalformedForGRPC(f.Rule, f.Clients[diag.GRPC]))
+	return f.Severity == diag.Error && (decode.IsFatal(f.Rule) || coverage.IsMalformedForGRPC(f.Rule, f.Clients[diag.GRPC]))
 }
 
 // coversFewer reports whether an old finding about localities without a weight stands for fewer of them than there are now. The

@@ -15,8 +15,8 @@ func subsetReason(r *result.Result, h result.SubsetHarm) result.Reason {
 	}
 	switch h.Kind {
 	case result.RouteMayFail:
-		reason.Message += ", unless " + result.CheckFilter
-		return reason.ForReview(result.CheckFilter)
+		reason.Message += ", unless " + h.Check
+		return reason.ForReview(h.Check)
 	case result.MemberEmptied:
 		reason.Message = result.TheSubject + " loses all its hosts, so its aggregate cluster depends on the other members"
 		return reason.ForReview("they can serve all requests")

@@ -12,9 +12,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// DoubtSubsets asks for a review instead of failing if Envoy's new failures are due to an empty subset, and a filter may choose
-// another one. isSubsetsFault reports whether they are.
-func DoubtSubsets(r *result.Result, isSubsetsFault func(*diff.Traffic) bool) {
+// DoubtSubsets asks for a review instead of failing if Envoy's new failures are due to an empty subset that requests may
+// not select. isSubsetsFault reports whether they are, and check is what the reviewer has to find out.
+func DoubtSubsets(r *result.Result, check string, isSubsetsFault func(*diff.Traffic) bool) {
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
 		if t.Client != diag.Envoy.String() || !result.IsAccepted(t) {
@@ -22,7 +22,7 @@ func DoubtSubsets(r *result.Result, isSubsetsFault func(*diff.Traffic) bool) {
 		}
 
 		if OnlyLacksHosts(t.Before, t.After) && isSubsetsFault(t) {
-			r.FailureChecks[diag.Envoy] = result.CheckFilter
+			r.FailureChecks[diag.Envoy] = check
 		}
 	}
 }
@@ -35,6 +35,11 @@ func OnlyLacksHosts(before, after *simulate.Result) bool {
 // LacksOnlySubset reports whether a cluster, which may be nil, has hosts that could serve if requests selected them.
 func LacksOnlySubset(r *eds.Resource) bool {
 	return r != nil && r.HasSubsets() && len(hostload.UsablePriorities(r)) > 0
+}
+
+// HasOpenLabels reports whether placeholders decide which usable hosts of a cluster, which may be nil, some routes select.
+func HasOpenLabels(r *eds.Resource, matches ...map[string]any) bool {
+	return LacksOnlySubset(r) && len(hostload.OpenLabels(r, matches...)) > 0
 }
 
 // OmitsHost reports whether a result leaves out a host of its own version that the other result lists. A host that is only

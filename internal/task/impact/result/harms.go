@@ -7,6 +7,7 @@ type SubsetHarm struct {
 	Kind          SubsetHarmKind // decides the wording and the level
 	Route, Subset string         // either is "" if the harm is not limited to one
 	Failures      hostload.Failures
+	Check         string // what would spare the requests, for RouteMayFail
 }
 
 // SubsetHarmKind tells such harms apart. The most serious comes first.
@@ -16,7 +17,7 @@ type SubsetHarmKind uint8
 const (
 	RouteFails    SubsetHarmKind = iota // more requests of a known route fail
 	PoolFails                           // more requests fail, whichever subset they select
-	RouteMayFail                        // like RouteFails, unless a filter chooses another subset
+	RouteMayFail                        // like RouteFails, unless a filter or a placeholder chooses other hosts
 	MemberEmptied                       // no host is left, but routes reach the cluster only through an aggregate with other members
 	SubsetEmptied                       // a subset loses its last host, and no known route selects it
 )

@@ -13,6 +13,7 @@ const (
 	CheckProxiesAccept = "your proxies accept this configuration; edsctl validate gives the details"
 	CheckCapacity      = "the hosts that gain traffic can serve it"
 	CheckFilter        = "a filter chooses another subset"
+	CheckLabels        = "the placeholders get values with which the route selects a host"
 )
 
 // NeedsReview reports whether a change can harm requests in a way that is not computed.

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
@@ -51,7 +52,7 @@ func (c *chainComparison) addTraffic(r *result.Result, was, now node) error {
 
 	c.editedTargets = append(c.editedTargets, c.newTargetsOf(&now, c.proxies, r)...)
 	for _, id := range after.IDs() {
-		c.ComparedFlows[id] = true
+		c.ComparedFlows[id] = !slices.ContainsFunc(r.Traffic, hidesShares)
 	}
 	for i, change := range r.Changes {
 		if shown(change) && !c.losesTrack(r.Traffic) {
@@ -112,8 +113,9 @@ const fieldChangedClusters = "clusters"
 
 // affectedRoutes are unchanged routes with the same destination.
 type affectedRoutes struct {
-	result *result.Result // nil if their traffic does not change
-	count  int
+	result      *result.Result // nil if their traffic does not change
+	count       int
+	hidesShares bool
 }
 
 // checkClusters reports a route with unchanged shares if a change in its clusters has an effect that the clusters' own
@@ -130,6 +132,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 
 	key := destination(now)
 	if known := c.affected[key]; known != nil {
+		c.ComparedFlows[now.Flow.ID()] = !known.hidesShares
 		c.simulationsUsed++
 		known.count++
 		if known.result != nil {
@@ -143,6 +146,8 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	if err != nil || !slices.ContainsFunc(traffic, differs) {
 		return err
 	}
+	c.affected[key].hidesShares = slices.ContainsFunc(traffic, hidesShares)
+	c.ComparedFlows[now.Flow.ID()] = !c.affected[key].hidesShares
 
 	if !slices.ContainsFunc(traffic, showsEffect) && !slices.ContainsFunc(targets, c.mayHaveChanged) {
 		return nil // an old error hides the shares, but the change is in other clusters
@@ -189,6 +194,11 @@ func (c *chainComparison) isAffectedByClusters(t simulate.Target) bool {
 		return true
 	}
 	return c.proxies.Old.Complete() && c.proxies.New.Complete()
+}
+
+// hidesShares reports whether an error in both versions keeps Envoy's traffic from showing what a route's requests lose.
+func hidesShares(t diff.Traffic) bool {
+	return t.Client == diag.Envoy.String() && !result.IsAccepted(&t) && t.NewVerdict == t.OldVerdict
 }
 
 // showsEffect is differs, except for a route that the client refuses alike in both versions.
@@ -337,12 +347,24 @@ func differs(t diff.Traffic) bool {
 func (c *chainComparison) qualifyTraffic(r *result.Result, was *node, now *route.Flow) {
 	c.doubtMissingClusters(r)
 	c.reviewRejectedClusters(r, was)
-	if now == nil || !now.FilterMayChooseSubset() {
+	if now == nil {
 		return
 	}
-	measure.DoubtSubsets(r, func(t *diff.Traffic) bool {
-		return !slices.ContainsFunc(t.After.Clusters, func(s simulate.ClusterShare) bool {
-			return s.Unavailable > 0 && !measure.LacksOnlySubset(c.proxies.New.Assignment(s.Name))
-		})
-	})
+
+	p := c.proxies.New
+	onlyFailsIn := func(isDoubtful func(*eds.Resource) bool) func(*diff.Traffic) bool {
+		return func(t *diff.Traffic) bool {
+			return !slices.ContainsFunc(t.After.Clusters, func(s simulate.ClusterShare) bool {
+				return s.Unavailable > 0 && !isDoubtful(p.Assignment(s.Name))
+			})
+		}
+	}
+
+	matches := grouping.Map(p.TargetsOf(now, diag.Envoy), func(t simulate.Target) map[string]any { return t.MetadataMatch })
+	hasOpenLabels := func(cluster *eds.Resource) bool { return measure.HasOpenLabels(cluster, matches...) }
+	if now.FilterMayChooseSubset() {
+		measure.DoubtSubsets(r, result.CheckFilter, onlyFailsIn(measure.LacksOnlySubset))
+	} else if slices.ContainsFunc(matches, func(labels map[string]any) bool { return len(labels) > 0 }) {
+		measure.DoubtSubsets(r, result.CheckLabels, onlyFailsIn(hasOpenLabels))
+	}
 }

@@ -349,8 +349,7 @@ func ignoreName(r *result.Result) {
 func (c *Comparer) changesOf(kind diff.Kind, found []protodiff.Difference, was, now side.Place) (changes []diff.Change) {
 	for _, d := range found {
 		selecting := slices.IndexFunc(d.Fields, fieldclass.Selects)
-		isLeftOut := c.AssignmentsOnly || c.Name != "" && kind == result.KindListener
-		if isLeftOut && selecting < 0 {
+		if c.AssignmentsOnly && selecting < 0 {
 			continue
 		}
 		change := measure.ChangeOf(c.Comparison, kind, &d, was, now)
