@@ -20,18 +20,13 @@ func (files Inference) Advice() string {
 		hosts, routes = append(hosts, files.Cluster), append(routes, files.Cluster)
 	}
 
+	excluded := func(file string) string { return globsOf("/" + file) } // without the slash, a bare name matches at any depth
+
 	const format = "%s was paired with %s by name. If one is not deployed, add `exclude: [%s]` or `exclude: [%s]` to .edsctl.yaml. " +
 		"If they are deployed apart, add `environments: {a: {paths: [%s]}, b: {paths: [%s]}}`"
-	return fmt.Sprintf(format, files.Hosts, files.Routes, exclusionOf(files.Hosts), exclusionOf(files.Routes), globsOf(hosts...), globsOf(routes...))
+	return fmt.Sprintf(format, files.Hosts, files.Routes, excluded(files.Hosts), excluded(files.Routes), globsOf(hosts...), globsOf(routes...))
 }
 
-// exclusionOf anchors a bare name, which would match at any depth.
-func exclusionOf(file string) string {
-	if !strings.Contains(file, "/") {
-		file = "/" + file
-	}
-	return globsOf(file)
-}
 
 var (
 	globSyntax = lazy.Regexp(`[*?[\]{}\\]`)
