@@ -37,8 +37,8 @@ func (w *Workspace) link(inputs, neighbours []*File, s *search, earlier *plan.Re
 		settings.Inputs.Unselected = unselectedAmong(inputs, neighbours)
 	}
 
-	w.recordMembers(all, settings.Locate, settings.LocateAsEarlier)
 	planned := planFor(all, settings)
+	w.recordMembers(planned.Members)
 	w.chooseClients(inputs, neighbours, planned.Circles)
 	applyLinks(all, planned)
 	return planned

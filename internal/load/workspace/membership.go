@@ -15,29 +15,12 @@ import (
 
 // This file says which of the environments in the settings have a file or an assignment.
 
-// recordMembers remembers what the environments deploy of some unlinked files. The new side of a change to the settings has two
-// locators, and is in the environments of both. Otherwise the second is nil.
-func (w *Workspace) recordMembers(files []*File, locators ...func(string) plan.Place) {
-	if len(w.config.Settings.Declared()) == 0 {
-		return
-	}
-
-	var roots []*eds.File
-	for _, f := range files {
-		if !f.Referenced {
-			roots = append(roots, f.File)
-		}
-	}
-
-	all := map[plan.Member][]string{}
-	for _, locate := range locators {
-		if locate == nil {
-			continue
-		}
-		for member, names := range plan.Members(roots, locate) {
-			member.File = w.scope.Abs(member.File)
-			all[member] = append(all[member], names...)
-		}
+// recordMembers remembers what the environments deploy, under absolute paths.
+func (w *Workspace) recordMembers(members plan.Members) {
+	all := plan.Members{}
+	for member, names := range members {
+		member.File = w.scope.Abs(member.File)
+		all[member] = append(all[member], names...)
 	}
 	for member, names := range all {
 		w.members.Store(member, joinNames(names))

@@ -19,36 +19,44 @@ type member struct {
 	layer int
 }
 
-// members returns those of each environment.
-func (x *index) members() map[string][]member {
-	environments := map[string][]member{}
-	for _, i := range x.items {
+// environment is one that lists any item.
+type environment struct {
+	name     string
+	members  []member
+	deployed []*item // see the function
+}
+
+// environmentsOf returns those of some items, in the order of their names.
+func environmentsOf(items []*item) []environment {
+	members := map[string][]member{}
+	for _, i := range items {
 		layers := map[string]int{}
 		for _, l := range slices.Concat(i.root.Listings, i.at.Listings) {
 			layers[l.Environment] = max(layers[l.Environment], l.Layer)
 		}
 		for name, layer := range layers {
-			environments[name] = append(environments[name], member{i, layer})
+			members[name] = append(members[name], member{i, layer})
 		}
 	}
-	return environments
+
+	return grouping.Map(slices.Sorted(maps.Keys(members)), func(name string) environment {
+		return environment{name, members[name], deployed(members[name])}
+	})
 }
 
 func (x *index) pairEnvironments() pairs {
-	environments := x.members()
 	all := pairs{replaced: map[*item]bool{}}
-	for _, members := range environments {
-		for _, m := range members {
+	for _, e := range x.environments {
+		for _, m := range e.members {
 			all.replaced[m.item] = true
 		}
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(environments)) {
-		items := deployed(environments[name])
-		for _, i := range items {
+	for _, e := range x.environments {
+		for _, i := range e.deployed {
 			delete(all.replaced, i.original)
 		}
-		all.addDeclared(infer(items, false), name)
+		all.addDeclared(infer(e.deployed, false), e.name)
 	}
 	return all
 }

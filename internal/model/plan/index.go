@@ -77,9 +77,10 @@ func (i *item) part() deployment.Part { return deployment.Part{File: i.file, Mes
 
 // index has the items of some files.
 type index struct {
-	items      []*item
-	empty      []string // the files without any
-	unreadable []Unreadable
+	items        []*item
+	empty        []string // the files without any
+	unreadable   []Unreadable
+	environments []environment
 
 	locate    func(file string) Place
 	positions map[string]*position
@@ -97,6 +98,7 @@ func newIndex(files []*eds.File, locate func(string) Place) *index {
 			x.empty = append(x.empty, f.Name)
 		}
 	}
+	x.environments = environmentsOf(x.items)
 	return x
 }
 

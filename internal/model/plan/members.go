@@ -1,36 +1,28 @@
 package plan
 
-import "github.com/edsctl/edsctl/pkg/eds"
-
 // Member is an assignment in a file or, without a name, the whole file.
 type Member struct{ File, Assignment string }
 
-// Members returns the environments that deploy each listed file and assignment, in no order. One that all of its environments
-// replace has an empty list.
-func Members(files []*eds.File, locate func(file string) Place) map[Member][]string {
-	keysOf := func(i *item) []Member {
-		if i.kind == hostsKind {
-			return []Member{{File: i.file}, {i.file, i.name}}
-		}
-		return []Member{{File: i.file}}
-	}
+// Members has the environments that deploy each listed file and assignment. The names can repeat, and there are none for a member
+// that all of its environments replace.
+type Members map[Member][]string
 
-	environments := map[Member][]string{}
-	for name, members := range newIndex(files, locate).members() {
-		isDeployed := map[*item]bool{}
-		for _, i := range deployed(members) {
-			isDeployed[i.original] = true
+func (all Members) add(environments []environment) {
+	for _, e := range environments {
+		for _, m := range e.members {
+			all.extend(m.item)
 		}
-
-		for _, m := range members {
-			for _, key := range keysOf(m.item) {
-				names := environments[key]
-				if isListed := len(names) > 0 && names[len(names)-1] == name; isDeployed[m.item] && !isListed {
-					names = append(names, name)
-				}
-				environments[key] = names
-			}
+		for _, i := range e.deployed {
+			all.extend(i, e.name)
 		}
 	}
-	return environments
+}
+
+func (all Members) extend(i *item, environments ...string) {
+	file := Member{File: i.file}
+	all[file] = append(all[file], environments...)
+	if i.kind == hostsKind {
+		assignment := Member{i.file, i.name}
+		all[assignment] = append(all[assignment], environments...)
+	}
 }

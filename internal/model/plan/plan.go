@@ -47,6 +47,8 @@ type Result struct {
 	*deployment.Set
 	// Circles has a number for each file with a resource. It is equal for those that are linked or lie in one directory.
 	Circles map[string]int
+	// Members includes those of LocateAsEarlier, so that a change of the settings takes no file out of an environment.
+	Members Members
 	Record  *Record
 }
 
@@ -64,14 +66,19 @@ func Link(files []*eds.File, s Settings) *Result {
 	past := s.Earlier.follow(x)
 	certain := x.pairAll(past, false)
 	doubts := x.findDoubts(certain, past)
+	members := Members{}
+	members.add(x.environments)
+
 	if s.LocateAsEarlier != nil {
-		doubts = append(doubts, newIndex(files, s.LocateAsEarlier).pairAll(&history{}, false).linksIn(x)...)
+		asEarlier := newIndex(files, s.LocateAsEarlier)
+		doubts = append(doubts, asEarlier.pairAll(&history{}, false).linksIn(x)...)
+		members.add(asEarlier.environments)
 	}
 
 	links := certain.export()
 	links.Doubts = exportDoubts(doubts, certain)
 	x.group(certain, &links)
-	return &Result{Set: deployment.Link(files, links, s.Inputs), Circles: x.circles(certain), Record: &Record{x.items, certain}}
+	return &Result{Set: deployment.Link(files, links, s.Inputs), Circles: x.circles(certain), Members: members, Record: &Record{x.items, certain}}
 }
 
 // pairAll applies the environments, and infers the pairs that have an unlisted file.
