@@ -1,7 +1,10 @@
 // Package grouping groups, converts and counts the items of lists.
 package grouping
 
-import "maps"
+import (
+	"maps"
+	"slices"
+)
 
 // By collects the items that have the same key, in order of first appearance.
 func By[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
@@ -17,6 +20,11 @@ func By[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
 		groups[at] = append(groups[at], item)
 	}
 	return groups
+}
+
+// Where returns the items that pass a test, in a new list.
+func Where[T any](items []T, passes func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !passes(item) })
 }
 
 // Map converts each item.

@@ -93,7 +93,7 @@ func (l *loading) seek(ctx context.Context, others ...*File) {
 func (l *loading) addLoadedKeys(ctx context.Context, subjects []*File) {
 	outside := slices.DeleteFunc(slices.Clone(l.search.found), func(f *File) bool { return l.builds.isKey(f.Name) })
 	isLoaded := grouping.Set(withFollowed(outside), func(name string) string { return name })
-	keys := slices.DeleteFunc(slices.Clone(l.builds.setAside), func(in *input.File) bool { return !isLoaded[in.Name] })
+	keys := grouping.Where(l.builds.setAside, func(in *input.File) bool { return isLoaded[in.Name] })
 	if len(keys) == 0 {
 		return
 	}
@@ -134,7 +134,7 @@ func (l *loading) link(ctx context.Context, earlier *plan.Record) {
 
 func (l *loading) linkAndSelect(earlier *plan.Record) {
 	// The other files are linked with the stand-ins of templates, so the templates themselves are linked apart.
-	Link(slices.DeleteFunc(slices.Clone(l.inputs), func(f *File) bool { return !f.hasStandIn }))
+	Link(grouping.Where(l.inputs, func(f *File) bool { return f.hasStandIn }))
 	files := slices.DeleteFunc(slices.Clone(l.inputs), func(f *File) bool { return f.hasStandIn })
 
 	subjects := slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !l.isInTree(f) || f.Err != nil })

@@ -125,7 +125,7 @@ func (s *search) isAboveExcluded(name string) bool {
 // linksAmong returns the symbolic links in the directories of some files.
 func (s *search) linksAmong(names []string) (links []string) {
 	mayMatter := func(name string) bool { return hasConfigExtension(name) || path.Ext(name) == "" } // such as "current"
-	dirs := grouping.Map(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !mayMatter(name) }), path.Dir)
+	dirs := grouping.Map(grouping.Where(names, mayMatter), path.Dir)
 	for _, dir := range grouping.Distinct(dirs) {
 		entries, _ := s.config.Input.Tree.ReadDir(dir) // one that cannot be listed has no links to follow
 		for _, entry := range entries {
@@ -200,7 +200,7 @@ func (s *search) byDirectory(names []string) map[string][]string {
 
 // include decodes the unread texts that have one of some names.
 func (s *search) include(ctx context.Context, names map[string]bool) {
-	wanted := slices.DeleteFunc(slices.Clone(s.unread), func(t *text) bool { return !names[t.name] })
+	wanted := grouping.Where(s.unread, func(t *text) bool { return names[t.name] })
 	if len(wanted) > 0 {
 		s.unread = slices.DeleteFunc(s.unread, func(t *text) bool { return names[t.name] })
 		s.decode(wanted)

@@ -21,7 +21,7 @@ func selectForTraffic(files []*File, needsSubsets bool) {
 	}
 
 	// Of several versions that are paired with an assignment, the user means the one that they have named.
-	named := grouping.Set(withFollowed(slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !f.Named })), func(name string) string { return name })
+	named := grouping.Set(withFollowed(grouping.Where(files, func(f *File) bool { return f.Named })), func(name string) string { return name })
 	files[0].Deployments.PreferRoutesIn(named)
 
 	var contents []*eds.File

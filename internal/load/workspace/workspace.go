@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/read/config"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -277,7 +278,7 @@ func (w *Workspace) loaderFor(p Profile, isManifest bool) *eds.Loader {
 
 // exclusionFor returns Input.Exclude, except that the settings do not apply below a path that they exclude. That is a project of its own.
 func (c *Config) exclusionFor(paths []string) func(string) bool {
-	own := slices.DeleteFunc(slices.Clone(paths), func(name string) bool { return !c.Settings.Excluded(name) })
+	own := grouping.Where(paths, c.Settings.Excluded)
 	if len(own) == 0 || c.Change != nil {
 		return c.Input.Exclude
 	}

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -48,8 +49,8 @@ func (d *Deployment) withRouting(kept map[proto.Message]bool) *Deployment {
 	return &Deployment{
 		File: d.File, Bootstrap: d.Bootstrap, set: d.set, clusters: d.clusters, aggregates: d.aggregates,
 		retired: d.retired, dumped: d.dumped, cdsResponses: d.cdsResponses, whole: d, reached: d.reached, served: d.served,
-		listeners: slices.DeleteFunc(slices.Clone(d.listeners), func(l eds.Listener) bool { return !kept[l.Message] }),
-		routes:    slices.DeleteFunc(slices.Clone(d.routes), func(rc eds.RouteConfig) bool { return !kept[rc.Message] }),
+		listeners: grouping.Where(d.listeners, func(l eds.Listener) bool { return kept[l.Message] }),
+		routes:    grouping.Where(d.routes, func(rc eds.RouteConfig) bool { return kept[rc.Message] }),
 	}
 }
 

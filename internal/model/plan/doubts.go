@@ -32,7 +32,7 @@ func (x *index) hasRivals() bool {
 
 // linksIn returns the links with the items of another index of the same files.
 func (all pairs) linksIn(x *index) []link {
-	links := where(all.links, func(l link) bool { return l.hosts != nil })
+	links := grouping.Where(all.links, func(l link) bool { return l.hosts != nil })
 	return grouping.Map(links, func(l link) link {
 		return link{routes: x.items[l.routes.order], use: use{cluster: x.items[l.cluster.order], hosts: x.items[l.hosts.order]}}
 	})

@@ -84,14 +84,14 @@ func deployed(members []member) []*item {
 
 	var items []*item
 	for _, m := range members {
-		successors := where(latest[identity{m.kind, m.name}], func(later member) bool {
+		successors := grouping.Where(latest[identity{m.kind, m.name}], func(later member) bool {
 			return later.layer > m.layer && (m.isServed() || m.isInOwnFile() && !hasBootstrap[later.layer])
 		})
 		if len(successors) == 0 {
 			copies[m.item] = copyOf(m.item)
 			items = append(items, copies[m.item])
 		}
-		for _, later := range where(successors, func(member) bool { return !m.isServed() }) {
+		for _, later := range grouping.Where(successors, func(member) bool { return !m.isServed() }) {
 			standIn := copyOf(later.item)
 			standIn.home, standIn.root, standIn.isLoaded, standIn.loader = m.home, m.root, m.isLoaded, m.loader
 			items = append(items, standIn)

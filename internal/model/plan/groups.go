@@ -71,7 +71,7 @@ func (x *index) group(all pairs, links *deployment.Links) {
 		}
 	}
 
-	routes := where(ofKind(x.items, routesKind), func(r *item) bool { return r.home == nil })
+	routes := grouping.Where(ofKind(x.items, routesKind), func(r *item) bool { return r.home == nil })
 	slices.SortStableFunc(routes, func(a, b *item) int {
 		return cmp.Or(cmp.Compare(len(g.requesters[b]), len(g.requesters[a])), comparePreference(a, b))
 	})
@@ -112,15 +112,15 @@ func newGrouper(all pairs) *grouper {
 // unitsOf returns the served items of a kind. Those that are nearest to their bootstrap come first.
 func (x *index) unitsOf(k kind) []unit {
 	// A gRPC client asks for clusters too, so they are no Envoy's if its listener is nearer.
-	askers := newFinder(where(x.items, func(i *item) bool {
+	askers := newFinder(grouping.Where(x.items, func(i *item) bool {
 		return k == clusterKind && (i.asksClusters || i.isAPIListener) || k == listenerKind && i.asksListeners
 	}))
 
-	served := where(ofKind(x.items, k), (*item).isServed)
+	served := grouping.Where(ofKind(x.items, k), (*item).isServed)
 	units := grouping.Map(grouping.By(served, func(i *item) string { return i.at.areas[len(i.at.areas)-1] }), func(items []*item) unit {
 		first := items[0]
 		near, found := askers.nearest(first, func(asker *item) bool { return canPair(asker, first) && mayShareEnvironment(asker, first) })
-		found = where(found, func(asker *item) bool { return asker.kind == proxyKind && !first.isAPIListener })
+		found = grouping.Where(found, func(asker *item) bool { return asker.kind == proxyKind && !first.isAPIListener })
 		slices.SortStableFunc(found, comparePreference)
 		return unit{items, found, near}
 	})

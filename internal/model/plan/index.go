@@ -238,7 +238,7 @@ func (x *index) positionIn(f *eds.File, file string, r *eds.Resource) *position 
 		return at
 	}
 	if i := slices.IndexFunc(f.FollowedDocs, func(text eds.FollowedFile) bool { return text.Name == file }); i >= 0 && file != f.Name {
-		docs = where(f.FollowedDocs[i].Docs, func(doc *document.Document) bool { return !doc.Host().IsValid() })
+		docs = grouping.Where(f.FollowedDocs[i].Docs, func(doc *document.Document) bool { return !doc.Host().IsValid() })
 	}
 
 	line := r.Start().Line
@@ -282,12 +282,12 @@ func (x *index) openItems() []*item {
 			isOpen[i.home] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(x.items), func(i *item) bool { return !isOpen[i.home] })
+	return grouping.Where(x.items, func(i *item) bool { return isOpen[i.home] })
 }
 
 // ofKind returns those of some items that have one of the kinds.
 func ofKind(items []*item, kinds ...kind) []*item {
-	return slices.DeleteFunc(slices.Clone(items), func(i *item) bool { return !slices.Contains(kinds, i.kind) })
+	return grouping.Where(items, func(i *item) bool { return slices.Contains(kinds, i.kind) })
 }
 
 // byName groups items under each of their names.

@@ -94,7 +94,7 @@ func (n *inference) pairHosts() {
 
 	clusters := ofKind(n.items, clusterKind)
 	hasOwn := grouping.Set(hosts, func(h *item) *item { return h.loader })
-	answers := byName(where(hosts, func(h *item) bool { return !h.isLoaded }), ownName)
+	answers := byName(grouping.Where(hosts, func(h *item) bool { return !h.isLoaded }), ownName)
 	for service, askers := range byName(clusters, func(c *item) []string { return []string{c.service} }) {
 		if service == "" {
 			continue
@@ -126,7 +126,7 @@ func (n *inference) pairRequests() {
 		}
 	}
 
-	answers := byName(where(routes, (*item).isServed), ownName)
+	answers := byName(grouping.Where(routes, (*item).isServed), ownName)
 	listeners := byName(ofKind(n.items, listenerKind), (*item).requests)
 	for _, name := range slices.Sorted(maps.Keys(listeners)) {
 		m := matching{answers: answers[name], allows: func(_, _ *item) bool { return true }, isSettled: func(*item) bool { return false }}
@@ -191,12 +191,12 @@ func (n *inference) pairRoutes(senders, clusters []*item, name string) {
 		}
 		return asksForSender && slices.Contains(receivers[sender], nil)
 	}
-	askers := where(senders, func(sender *item) bool { return len(receivers[sender]) > 0 })
+	askers := grouping.Where(senders, func(sender *item) bool { return len(receivers[sender]) > 0 })
 	for _, p := range (matching{askers, clusters, canReceive, func(i *item) bool { return hasRoutes[i] }}).run(n.withDoubts) {
 		reached[p.asker] = append(reached[p.asker], p)
 	}
 
-	n.pairRoutesWithHosts(where(senders, func(sender *item) bool { return len(reached[sender]) > 0 }), clusters, reached)
+	n.pairRoutesWithHosts(grouping.Where(senders, func(sender *item) bool { return len(reached[sender]) > 0 }), clusters, reached)
 }
 
 func (n *inference) addLinks(sender, cluster *item) {

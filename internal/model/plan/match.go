@@ -55,12 +55,12 @@ func (m matching) run(withDoubts bool) []pair {
 	}
 
 	isAlone := func(i *item) bool { return !c.isPaired[i] && !m.isSettled(i) }
-	lonelyAskers, lonelyAnswers := where(m.askers, isAlone), where(m.answers, isAlone)
+	lonelyAskers, lonelyAnswers := grouping.Where(m.askers, isAlone), grouping.Where(m.answers, isAlone)
 	c.addNearestAnswers(lonelyAskers, answers, deployment.LastResort)
 	c.addNearestAskers(lonelyAnswers, m.askers, deployment.LastResort)
 
 	if withDoubts {
-		c.addNearestAnswers(where(m.askers, func(i *item) bool { return !m.isSettled(i) }), answers, deployment.Doubtful)
+		c.addNearestAnswers(grouping.Where(m.askers, func(i *item) bool { return !m.isSettled(i) }), answers, deployment.Doubtful)
 		for _, rivals := range versions {
 			c.addNearestAskers(m.answers, rivals, deployment.Doubtful)
 		}
@@ -104,7 +104,7 @@ func (c *chosen) addOnlyPair() {
 
 // addNearestFirst pairs the askers of one identity. Each round takes the nearest pairs among the items that have no partner yet.
 func (c *chosen) addNearestFirst(rivals []*item, answers finder) {
-	free := where(rivals, func(i *item) bool { return !c.isSettled(i) })
+	free := grouping.Where(rivals, func(i *item) bool { return !c.isSettled(i) })
 	isTaken := map[*item]bool{}
 	for {
 		var best nearness
@@ -150,8 +150,4 @@ func (c *chosen) addNearestAskers(answers, askers []*item, origin deployment.Ori
 			c.add(pair{asker, answer, origin})
 		}
 	}
-}
-
-func where[T any](values []T, keeps func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(values), func(value T) bool { return !keeps(value) })
 }

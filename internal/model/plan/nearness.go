@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 // position is a Place in the form in which it is compared.
@@ -151,5 +153,5 @@ func (a *area) withMostWords(words []string, accepts func(*item) bool) (found []
 	if most > 0 {
 		return found
 	}
-	return slices.DeleteFunc(slices.Clone(a.items), func(i *item) bool { return !accepts(i) })
+	return grouping.Where(a.items, func(i *item) bool { return accepts(i) })
 }
