@@ -173,7 +173,7 @@ func (w *Workspace) readSiblings(known []*File, hasAPIListener bool) (others []*
 	})
 
 	read := func(name string) []byte {
-		data, _ := readRegular(w.config.Input.Tree, name, min(w.config.Input.MaxBytes, maxNeighbourBytes)) // it is no input
+		data, _ := w.readRegular(name) // it is no input
 		return data
 	}
 	mentions := make([]bool, len(names))

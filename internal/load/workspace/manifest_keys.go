@@ -127,7 +127,7 @@ func (w *Workspace) hasOutput(name string) bool {
 // manifestText returns the text of a file, or nil if it is no manifest or cannot be read.
 func (w *Workspace) manifestText(name string) []byte {
 	return w.keyIndex.texts.get(name, func() []byte {
-		data, err := readRegular(w.config.Input.Tree, name, min(w.config.Input.MaxBytes, maxNeighbourBytes))
+		data, err := w.readRegular(name)
 		if err != nil || !k8s.IsManifest(data) || w.confine(name, name, data) != nil {
 			return nil
 		}

@@ -20,9 +20,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// maxNeighbourBytes keeps the search from reading dumps and other large files that happen to lie in the project.
-const maxNeighbourBytes = 8 << 20
-
 // search decodes the neighbours of some files: those of their project that can affect their links. It decides no link. Decoding
 // more files would only take longer.
 type search struct {
@@ -92,8 +89,8 @@ func (s *search) readText(name string) *text {
 	if s.isExcluded(name) && !s.beside[name] && !s.isAboveExcluded(name) {
 		return nil
 	}
-	data, err := readRegular(s.config.Input.Tree, name, min(s.config.Input.MaxBytes, maxNeighbourBytes))
-	if err != nil {
+	data, err := s.readRegular(name)
+	if err != nil || skim.StartsLikeDump(data) {
 		return nil
 	}
 

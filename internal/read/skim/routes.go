@@ -13,3 +13,8 @@ func MayRoute(text []byte) bool {
 func MayHaveResources(text []byte) bool {
 	return ContainsAny(text, "luster", "ds_config", "dsConfig", "irtual_hosts", "irtualHosts", "istener", "ilter_chain", "ilterChain", "lb_policy", "connect_timeout")
 }
+
+// StartsLikeDump reports whether a text opens with a section of a proxy's config dump.
+func StartsLikeDump(text []byte) bool {
+	return ContainsAny(text[:min(len(text), 256)], `"type.googleapis.com/envoy.admin.`)
+}
