@@ -17,7 +17,6 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/engine/author/convert"
-	"github.com/edsctl/edsctl/internal/load/loadedby"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -53,11 +52,11 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape) {
 
 // fitReferrer returns the shape to write: the one that Envoy needs if a file nearby loads the output and --to-shape is not given,
 // or else shape. It also returns that file, which is otherwise empty.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, shape eds.Shape) (eds.Shape, loadedby.Referrer, error) {
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, shape eds.Shape) (eds.Shape, rewrite.Referrer, error) {
 	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
 	r, err := editing.FindReferrer(cmd.Context(), env, o.Path(), []byte(`{"cluster_name": "any"}`))
 	if r == nil {
-		return shape, loadedby.Referrer{}, err
+		return shape, rewrite.Referrer{}, err
 	}
 	if shape != r.Shape && !cmd.Flags().Changed("to-shape") {
 		shape = r.Shape
@@ -73,7 +72,7 @@ type creation struct {
 	target     convert.Target
 	data       []byte
 	replaced   *eds.File // nil if the file is new
-	asksFor    string    // see loadedby.Referrer
+	asksFor    string    // see rewrite.Referrer
 }
 
 // spare refuses to replace a file that holds more than create writes.

@@ -1,5 +1,4 @@
-// Package loadedby finds the bootstraps and clusters that would load a file which is about to be written.
-package loadedby
+package rewrite
 
 import (
 	"context"
@@ -24,18 +23,18 @@ type Referrer struct {
 	Clusters    []*workspace.Assignment // that would use the assignment, with their proxies
 }
 
-// Find returns a file nearby that would load an output file if that had some content. If there is none, the notes say
+// FindReferrer returns a file nearby that would load an output file if that had some content. If there is none, the notes say
 // what could not be searched.
-func Find(ctx context.Context, file string, c workspace.Config, content []byte) (*Referrer, diag.Notes, error) {
-	nearby, err := Neighbours(ctx, c, map[string][]byte{file: content})
-	if found := ReferrersIn(nearby.Files)[workspace.AbsPath(file)]; found != nil {
+func FindReferrer(ctx context.Context, file string, c workspace.Config, content []byte) (*Referrer, diag.Notes, error) {
+	nearby, err := linkUnsaved(ctx, c, map[string][]byte{file: content})
+	if found := referrersIn(nearby.Files)[workspace.AbsPath(file)]; found != nil {
 		return found, nil, err
 	}
 	return nil, nearby.Notes, err
 }
 
-// Neighbours links some contents, as if they were saved, with the project.
-func Neighbours(ctx context.Context, c workspace.Config, contents map[string][]byte) (workspace.Neighbourhood, error) {
+// linkUnsaved links some contents, as if they were saved, with the project.
+func linkUnsaved(ctx context.Context, c workspace.Config, contents map[string][]byte) (workspace.Neighbourhood, error) {
 	c.Input.Tree, c.ClusterFile, c.ProfileFor, c.Profile = unsaved.WithContents(input.Disk(nil), contents), "", nil, workspace.Profile{}
 	ws, err := workspace.Open(ctx, c)
 	if err != nil {
@@ -44,8 +43,8 @@ func Neighbours(ctx context.Context, c workspace.Config, contents map[string][]b
 	return ws.Around(ctx, slices.Sorted(maps.Keys(contents))), nil
 }
 
-// ReferrersIn returns the first referrer of each file that some files load, by its absolute path.
-func ReferrersIn(files []*workspace.File) map[string]*Referrer {
+// referrersIn returns the first referrer of each file that some files load, by its absolute path.
+func referrersIn(files []*workspace.File) map[string]*Referrer {
 	found := map[string]*Referrer{}
 	for _, f := range files {
 		for _, r := range f.Resources {
