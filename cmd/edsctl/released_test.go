@@ -54,9 +54,14 @@ func checkPinned(t *testing.T, name string, current []string) {
 // runInReleasedProject runs edsctl in the project that was written for the release.
 func runInReleasedProject(t *testing.T, args ...string) (stdout []byte, exitCode int) {
 	t.Helper()
+	return runInReleased(t, "project", args...)
+}
+
+func runInReleased(t *testing.T, dir string, args ...string) (stdout []byte, exitCode int) {
+	t.Helper()
 	testcache.DependOn(t, releasedDir)
 	cmd := exec.CommandContext(t.Context(), "edsctl", args...)
-	cmd.Dir = filepath.Join(releasedDir, "project")
+	cmd.Dir = filepath.Join(releasedDir, dir)
 	cmd.Env = append(cmd.Environ(), "XDG_CONFIG_HOME="+t.TempDir())
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
@@ -246,6 +251,39 @@ func TestReleasedConfig(t *testing.T) {
 	want := []string{"legacy/port.yaml locality-missing error", "port.yaml locality-missing error", "port.yaml port-zero info"}
 	if code != 1 || !slices.Equal(got, want) {
 		t.Errorf("exit code %d with findings %q, want 1 with %q", code, got, want)
+	}
+}
+
+// TestReleasedEnvironments checks the paths, assertions, renderer and limits in the released settings of environments.
+func TestReleasedEnvironments(t *testing.T) {
+	t.Parallel()
+	out, _ := runInReleased(t, "environments", "validate", ".", "--allow-render", "-o", "json")
+	var report struct {
+		Findings []struct {
+			Rule, Resource string
+			Environments   []string
+		}
+	}
+	if err := json.Unmarshal(out, &report); err != nil {
+		t.Fatal(err)
+	}
+
+	var failed []string
+	for _, f := range report.Findings {
+		if f.Rule == "assertion-failed" {
+			failed = append(failed, f.Resource+"@"+strings.Join(f.Environments, ","))
+		}
+	}
+	slices.Sort(failed)
+	if want := []string{"shop-cart@prod", "shop-edge@edge"}; !slices.Equal(failed, want) {
+		t.Errorf("got the false assertions %q, want %q", failed, want)
+	}
+
+	for environment, want := range map[string]int{"prod": 1, "staging": 0} {
+		out, code := runInReleased(t, "environments", "diff", "three-hosts.txt", environment+"/cart.yaml")
+		if code != want {
+			t.Errorf("the loss of a host in %s has the exit code %d, want %d:\n%s", environment, code, want, out)
+		}
 	}
 }
 
