@@ -139,6 +139,7 @@ func (l *loading) linkAndSelect(earlier *plan.Record) {
 
 	subjects := slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !l.isInTree(f) || f.Err != nil })
 	s := newSelection(files, subjects, l.neighbours)
+	s.place = l.config.Place.Of
 	l.planned = l.Workspace.link(files, l.neighbours, l.search, earlier)
 	s.distribute(files, l.neighbours, l.config.Subject)
 }

@@ -22,6 +22,7 @@ type selection struct {
 	served    []*eds.Resource          // an assignment for each sound cluster in such a file that asks a server for it
 	responses validate.Responses       // with the CDS files that those clusters are in
 	misshapen Misshapen
+	place     string // see Place.Of
 }
 
 // newSelection selects the subjects among some unlinked inputs, and the files that they reference.

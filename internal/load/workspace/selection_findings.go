@@ -134,7 +134,9 @@ func (s *selection) setAside(r *eds.Resource, in *File) (notes diag.Notes) {
 	if s.isServed(r) {
 		s.served = append(s.served, r)
 	} else {
-		notes = diag.Notes{{Code: codeContext, Text: ContextNote(r), Routine: HasObviousCluster(r, in.Resources)}}
+		placed := new(*r)
+		placed.File = cmp.Or(s.place, r.File)
+		notes = diag.Notes{{Code: codeContext, Text: ContextNote(r), Routine: HasObviousCluster(placed, in.Resources)}}
 	}
 	if !forEnvoy {
 		return notes
