@@ -59,7 +59,8 @@ type Resource struct {
 	Absent     bool                // there is no assignment: a file that holds none, or a cluster without one
 	APIVersion envoyapi.APIVersion // empty when nothing could be read
 	Source     eds.Source
-	Cluster    *Cluster // nil when there is none at hand
+	Cluster    *Cluster      // nil when there is none at hand
+	Clients    []diag.Client // that read it; see Options.For
 	Verdicts   [len(diag.Clients)]diag.Verdict
 	// Kind is the short name of the message, such as "Listener", if the entry is for an eds.Config; otherwise empty.
 	Kind string

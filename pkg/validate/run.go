@@ -59,8 +59,8 @@ type Options struct {
 	// Responses has the other resources of the responses that are judged. If it is nil, only those of the run count.
 	Responses *Responses
 
-	// OtherClients, if set, returns the clients that read a resource besides Clients, by its file and name.
-	OtherClients func(file, name string) []diag.Client
+	// OtherClients, if set, returns the clients that read a resource besides Clients.
+	OtherClients func(*eds.Resource) []diag.Client
 
 	// FileLevels take the place of RuleLevels for the findings in some files, by their names.
 	FileLevels map[string]map[string]diag.Severity
@@ -73,11 +73,11 @@ type Options struct {
 }
 
 // For returns the options with all the clients of one resource.
-func (o Options) For(file, name string) Options {
+func (o Options) For(r *eds.Resource) Options {
 	if o.OtherClients == nil {
 		return o
 	}
-	if others := o.OtherClients(file, name); len(others) > 0 {
+	if others := o.OtherClients(r); len(others) > 0 {
 		o.Clients = slices.Compact(slices.Sorted(slices.Values(slices.Concat(selected(o.Clients), others))))
 	}
 	return o
@@ -115,8 +115,9 @@ func judgeAll(resources []*eds.Resource, o Options, all *collector) []Resource {
 		n := min(len(batch), len(resources)-start)
 		parallel.For(n, o.Workers, func(i int) {
 			batch[i] = all.forResource(start + i)
-			r := resources[start+i]
-			judged[start+i] = judge(r, o.For(r.File, r.Name), batch[i].add)
+			own := o.For(resources[start+i])
+			judged[start+i] = judge(resources[start+i], own, batch[i].add)
+			judged[start+i].Clients = own.Clients
 		})
 		for _, c := range batch[:n] {
 			all.merge(c)

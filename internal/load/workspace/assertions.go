@@ -196,7 +196,7 @@ func (w *Workspace) simulateWhole(use assertedUse, base simulate.Options) (input
 		return nil, errors.New("the file is a template")
 	}
 
-	a := (&Assignment{Resource: r, Validation: f.simulationOptions().For(r.File, r.Name), Deployment: f.Deployments.Of(r)}).Resolved()
+	a := (&Assignment{Resource: r, Validation: f.simulationOptions().For(r), Deployment: f.Deployments.Of(r)}).Resolved()
 	for _, client := range a.Validation.Clients {
 		result, err := simulate.FromResource(a.Resource, client, a.SimulationOptions(&base))
 		if err != nil {

@@ -76,7 +76,7 @@ func (w *Workspace) addAssertionFindings(files []*File, reports []validate.Repor
 	reportOf := map[*File]*validate.Report{}
 	for i, f := range files {
 		reportOf[f] = &reports[i]
-		if isAllAccepted(f, &reports[i]) {
+		if isAllAccepted(&reports[i]) {
 			for _, r := range f.Resources {
 				q.isAccepted[r] = true
 			}
@@ -98,10 +98,10 @@ func (w *Workspace) addAssertionFindings(files []*File, reports []validate.Repor
 	return unmatched, err
 }
 
-func isAllAccepted(f *File, report *validate.Report) bool {
+func isAllAccepted(report *validate.Report) bool {
 	for i := range report.Resources {
 		r := &report.Resources[i]
-		for _, client := range f.Profile.Validation.For(r.File, r.Name).Clients {
+		for _, client := range r.Clients {
 			if r.Verdicts[client].Kind != diag.Accept {
 				return false
 			}

@@ -100,8 +100,20 @@ func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]
 				f.Profile.Validation.MayNotBeForGRPC = true
 			default:
 				f.Profile.Validation.Clients = []diag.Client{diag.GRPC}
+				w.addClientsOfBootstraps(f)
 			}
 		}
+	}
+}
+
+// addClientsOfBootstraps has an assignment in gRPC's directory judged for the Envoy that it is paired with too.
+func (w *Workspace) addClientsOfBootstraps(f *File) {
+	known := f.Profile.Validation
+	f.Profile.Validation.OtherClients = func(r *eds.Resource) []diag.Client {
+		if r.Bootstrap == nil {
+			return known.For(r).Clients
+		}
+		return JoinClients(known.For(r).Clients, w.config.ProfileFor(r.Bootstrap.File).Validation.Clients)
 	}
 }
 
@@ -233,7 +245,7 @@ func ClientsByFile(files []*File) map[string][]diag.Client {
 			clients[name] = JoinClients(clients[name], ClientsOf(f))
 		}
 		for _, r := range f.Resources {
-			clients[r.File] = JoinClients(clients[r.File], f.Profile.Validation.For(r.File, r.Name).Clients)
+			clients[r.File] = JoinClients(clients[r.File], f.Profile.Validation.For(r).Clients)
 		}
 	}
 	return clients

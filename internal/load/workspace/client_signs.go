@@ -43,8 +43,8 @@ func (s *clientSigns) addGRPC(f *File) {
 		f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
 		return
 	}
-	f.Profile.Validation.OtherClients = func(_, name string) []diag.Client {
-		if s.routed[name] {
+	f.Profile.Validation.OtherClients = func(r *eds.Resource) []diag.Client {
+		if s.routed[r.Name] {
 			return []diag.Client{diag.GRPC}
 		}
 		return nil

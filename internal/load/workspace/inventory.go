@@ -121,7 +121,7 @@ func (inv *Inventory) add(f *File) error {
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}
-			a := Assignment{Resource: r, Validation: f.simulationOptions().For(r.File, r.Name), Deployment: f.Deployments.Of(r), hasContext: f.hasContext(r)}
+			a := Assignment{Resource: r, Validation: f.simulationOptions().For(r), Deployment: f.Deployments.Of(r), hasContext: f.hasContext(r)}
 			a.HasDefaultClient = f.Profile.HasDefaultClient
 			inv.Assignments = append(inv.Assignments, *a.Resolved())
 		case r.Unreadable, r.Cluster == nil && isNamedForOneResource:

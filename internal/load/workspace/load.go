@@ -151,7 +151,7 @@ func (w *Workspace) addFollowedClients(f *File) {
 		}
 	}
 	if len(clients) > 0 {
-		f.Profile.Validation.OtherClients = func(file, _ string) []diag.Client { return clients[file] }
+		f.Profile.Validation.OtherClients = func(r *eds.Resource) []diag.Client { return clients[r.File] }
 	}
 }
 

@@ -260,7 +260,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Findings = append(out.Findings, f)
 		}
 
-		out.addResources(reports[i].Resources, file)
+		out.addResources(reports[i].Resources)
 		if file.isInferredGRPC() {
 			inferred = append(inferred, reports[i].Resources...)
 		}
@@ -280,12 +280,11 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 }
 
 // addResources adds the resources of a file, and marks the clients that each is not for.
-func (v *Validation) addResources(resources []validate.Resource, f *File) {
+func (v *Validation) addResources(resources []validate.Resource) {
 	for _, r := range resources {
-		clients := f.Profile.Validation.For(r.File, r.Name).Clients
-		v.Clients = JoinClients(v.Clients, clients)
+		v.Clients = JoinClients(v.Clients, r.Clients)
 		for _, client := range diag.Clients {
-			isUnselected := len(clients) > 0 && !slices.Contains(clients, client)
+			isUnselected := len(r.Clients) > 0 && !slices.Contains(r.Clients, client)
 			r.Subjects[client].Unselected = isUnselected
 			if r.Today != nil {
 				r.Today.Subjects[client].Unselected = isUnselected

@@ -16,7 +16,7 @@ import (
 func (f *File) Review(after *eds.File, tolerance Tolerance) (v Verdict) {
 	report := f.validate(after)
 	isAccepted := func(r validate.Resource) bool {
-		return every(f.Profile.Validation.Clients, func(c diag.Client) bool { return r.Verdicts[c].Kind == diag.Accept })
+		return every(r.Clients, func(c diag.Client) bool { return r.Verdicts[c].Kind == diag.Accept })
 	}
 	if !f.toleratesOldAPI && every(report.Resources, isAccepted) {
 		f.accepted = after

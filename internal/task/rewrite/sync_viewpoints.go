@@ -55,7 +55,7 @@ func (v viewpoint) qualify(text string) string {
 
 func (f *File) viewpoints(settings Settings, users []*workspace.Assignment) (all []viewpoint) {
 	for _, a := range users {
-		for _, client := range f.Profile.Validation.Clients {
+		for _, client := range a.Validation.Clients {
 			// The edit is validated later, and a mistake in another file must not switch off the guards.
 			v := viewpoint{user: a, client: client, options: hostload.WithoutValidation(settings(a))}
 			switch {

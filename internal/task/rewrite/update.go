@@ -22,7 +22,7 @@ func (f *File) assignments(version *eds.File) []*workspace.Assignment {
 	var all []*workspace.Assignment
 	for _, r := range linked.Used() {
 		if r.Kind() == eds.KindAssignment && r.File == f.Name {
-			all = append(all, &workspace.Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: linked.DeploymentOf(r)})
+			all = append(all, &workspace.Assignment{Resource: r, Validation: f.Profile.Validation.For(r), Deployment: linked.DeploymentOf(r)})
 		}
 	}
 	return all
