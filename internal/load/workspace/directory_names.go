@@ -68,7 +68,7 @@ func (w *Workspace) findWaiting(inputs []*eds.Resource, linked []*File) waitingC
 
 	for _, f := range slices.Backward(linked) {
 		for _, r := range f.writtenResources() {
-			if r.Cluster != nil && !f.Deployments.HasOwnHosts(r) {
+			if r.Cluster != nil && f.Deployments.WaitsForHosts(r) {
 				add(cmp.Or(r.NamedBy, r))
 			}
 		}

@@ -64,6 +64,12 @@ type Home struct {
 	IsRequested bool
 }
 
+// Supply says whether an environment lists an assignment for a cluster.
+type Supply struct {
+	Environment string
+	HasHosts    bool
+}
+
 // Links says which resources are deployed together. A cluster without a Use keeps the hosts that it was loaded with, and gets the
 // routes of its own bootstrap.
 type Links struct {
@@ -77,8 +83,8 @@ type Links struct {
 	HasServedListeners map[*eds.Bootstrap]bool
 	// Replaced has the messages that every environment which lists them replaces.
 	Replaced map[proto.Message]bool
-	// WithoutHosts has, for the name of a cluster, the environments that route to it and list no assignment for it.
-	WithoutHosts map[string][]string
+	// Supplies has, for the name of an EDS cluster, each environment that routes to it.
+	Supplies map[string][]Supply
 }
 
 // Inputs describes the linked files, by their names. The zero value suits files that are all reported.

@@ -206,7 +206,7 @@ func (s *Set) IsSpare(r *eds.Resource) bool {
 		return false
 	}
 	own := s.byHosts[hostsKey{r.Cluster.Message, s.inputs.Identify(r.File)}]
-	return own != nil && own.Origin == LastResort && s.HasOwnHosts(r)
+	return own != nil && own.Origin == LastResort && s.hasOwnHosts(r)
 }
 
 // HasHosts reports whether a cluster was paired with any assignment.
@@ -214,8 +214,13 @@ func (d *Deployment) HasHosts(cluster *eds.Resource) bool {
 	return slices.ContainsFunc(d.usesOf(cluster), func(u *use) bool { return u.Hosts != nil })
 }
 
-// HasOwnHosts reports whether a cluster has an assignment that is more than its last resort.
-func (s *Set) HasOwnHosts(cluster *eds.Resource) bool {
+// WaitsForHosts reports whether a cluster has no assignment of its own, or none in an environment that routes to it.
+func (s *Set) WaitsForHosts(cluster *eds.Resource) bool {
+	return !s.hasOwnHosts(cluster) || slices.ContainsFunc(s.links.Supplies[cluster.ClusterName()], func(in Supply) bool { return !in.HasHosts })
+}
+
+// hasOwnHosts reports whether a cluster has an assignment that is more than its last resort.
+func (s *Set) hasOwnHosts(cluster *eds.Resource) bool {
 	return slices.ContainsFunc(s.byCluster[cluster.Cluster.Message], func(u *use) bool { return u.Hosts != nil && u.Origin < LastResort })
 }
 

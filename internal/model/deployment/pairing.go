@@ -80,12 +80,12 @@ func (d *Deployment) IsReplaced(m proto.Message) bool {
 	return d != nil && d.set != nil && d.set.links.Replaced[m]
 }
 
-// EnvironmentsWithoutHosts returns those of the project that route to a cluster, and list no assignment for it.
-func (d *Deployment) EnvironmentsWithoutHosts(cluster string) []string {
-	if d.set == nil {
+// SuppliesOf returns the environments of the project that route to an EDS cluster. One can repeat. d may be nil.
+func (d *Deployment) SuppliesOf(cluster string) []Supply {
+	if d == nil || d.set == nil {
 		return nil
 	}
-	return d.set.links.WithoutHosts[cluster]
+	return d.set.links.Supplies[cluster]
 }
 
 // InferenceOf says whether an assignment was paired with its cluster, or with some routes, by inference. routes and d may be nil.

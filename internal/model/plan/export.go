@@ -12,13 +12,14 @@ import (
 // This file turns pairs of items into the links that package deployment applies.
 
 func (all pairs) export() deployment.Links {
-	links := deployment.Links{Uses: exportUses(all.uses, all.links), Replaced: map[proto.Message]bool{}, WithoutHosts: map[string][]string{}}
+	links := deployment.Links{Uses: exportUses(all.uses, all.links), Replaced: map[proto.Message]bool{}, Supplies: map[string][]deployment.Supply{}}
 	for i := range all.replaced {
 		links.Replaced[i.message] = true
 	}
 	for _, l := range all.links {
-		if l.hosts == nil && l.cluster.service != "" && l.evidence.Environment != "" {
-			links.WithoutHosts[l.cluster.name] = append(links.WithoutHosts[l.cluster.name], l.evidence.Environment)
+		if l.cluster.service != "" && l.evidence.Environment != "" {
+			supply := deployment.Supply{Environment: l.evidence.Environment, HasHosts: l.hosts != nil}
+			links.Supplies[l.cluster.name] = append(links.Supplies[l.cluster.name], supply)
 		}
 	}
 	for _, r := range all.preferredRequests() {

@@ -25,8 +25,8 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 		return
 	}
 
-	successor := proxies.New
-	if awaiting := c.proxyAwaiting(removed); awaiting != nil || c.Old.HasUnnamedCluster(removed) {
+	successor, awaiting := proxies.New, c.proxyAwaiting(removed)
+	if awaiting != nil || c.Old.HasUnnamedCluster(removed) {
 		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
 	}
 
@@ -35,12 +35,15 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 	case len(starved) > 0:
 		message := result.TheSubject + " is removed, but it is still in use in " + phrase.List(starved, phrase.Few)
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message))
+	case awaiting != nil && c.isStillInItsFile(removed):
+		message := result.TheSubject + " is no longer deployed with the cluster in " + removed.Cluster.File
+		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("that cluster gets its hosts from elsewhere"))
 	case c.wasRival(removed):
 		message := result.TheSubject + " is removed from one ConfigMap, and now comes from another with the same key"
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("the remaining version is the right one"))
 	case c.keepsOtherHosts(removed):
-		message := result.TheSubject + " is removed, and its cluster keeps the one in another file"
-		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("no proxy gets the removed version"))
+		message := result.TheSubject + " is removed, and its cluster keeps the one in another file, which may be another environment's"
+		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("no proxy gets the removed version, or declare the environments"))
 	case successor != nil && successor.Uses(name):
 		message := result.TheSubject + " is removed, but it is still in use"
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).CausedBy(successor.RemovalOf(name)))

@@ -53,14 +53,26 @@ func (c *Comparer) keepsOtherHosts(removed *eds.Resource) bool {
 
 // environmentsLeftWithout returns those that route to the cluster of a removed assignment, and have lost their last one for it.
 func (c *Comparer) environmentsLeftWithout(removed *eds.Resource) []string {
-	without := func(s *side.Index) (environments []string) {
+	environments := func(s *side.Index, hasHosts bool) (names []string) {
 		for _, d := range s.Deployments {
-			environments = append(environments, d.EnvironmentsWithoutHosts(removed.ClusterName())...)
+			for _, supply := range d.SuppliesOf(removed.ClusterName()) {
+				if supply.HasHosts == hasHosts {
+					names = append(names, supply.Environment)
+				}
+			}
 		}
-		return grouping.Distinct(environments)
+		return grouping.Distinct(names)
 	}
-	earlier := without(c.Old)
-	return slices.DeleteFunc(without(c.New), func(name string) bool { return slices.Contains(earlier, name) })
+
+	supplied := environments(c.Old, true)
+	return grouping.Where(environments(c.New, false), func(name string) bool { return slices.Contains(supplied, name) })
+}
+
+// isStillInItsFile reports whether the new side has an assignment that a cluster no longer gets. If that cluster still asks for it,
+// only the settings have separated them.
+func (c *Comparer) isStillInItsFile(removed *eds.Resource) bool {
+	f := c.New.RootNamed[removed.File]
+	return f != nil && slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment && r.Name == removed.Name })
 }
 
 // sendsTo is like Proxy.Uses, but leaves out the routes that give a cluster a weight of 0.
