@@ -68,8 +68,10 @@ func (w *Workspace) findWaiting(inputs []*eds.Resource, linked []*File) waitingC
 
 	for _, f := range slices.Backward(linked) {
 		for _, r := range f.writtenResources() {
-			if r.Cluster != nil && f.Deployments.WaitsForHosts(r) {
-				add(cmp.Or(r.NamedBy, r))
+			entry := cmp.Or(r.NamedBy, r)
+			isReplaced := w.clusters[entry.Name] != nil
+			if r.Cluster != nil && !isReplaced && f.Deployments.WaitsForHosts(r) {
+				add(entry)
 			}
 		}
 	}
