@@ -180,7 +180,10 @@ func (o *diffOptions) placeSides(ctx context.Context, sides *[2]diffSide) error 
 		return err
 	}
 
-	place := ws.ChoosePlace(ctx, filepath.ToSlash(filepath.Clean(sides[0].name)), filepath.ToSlash(filepath.Clean(sides[1].name)))
+	place, areVersions := ws.ChoosePlace(ctx, filepath.ToSlash(filepath.Clean(sides[0].name)), filepath.ToSlash(filepath.Clean(sides[1].name)))
+	if !areVersions {
+		return nil
+	}
 	for _, s := range sides {
 		if root := s.Config.Root; root != "" && !checkout.Contains(workspace.AbsPath(root), workspace.AbsPath(place.Of)) {
 			place.Without = append(place.Without, root)

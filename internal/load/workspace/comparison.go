@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -133,8 +134,16 @@ func (c *Change) hasLostFile(passed []string, found string) bool {
 }
 
 // ChoosePlace returns the file whose place two versions of one take: the one that a bootstrap loads, else the one in the project,
-// else the old one.
-func (w *Workspace) ChoosePlace(ctx context.Context, older, newer string) Place {
+// else the old one. A whole proxy and a part of one are no such versions.
+func (w *Workspace) ChoosePlace(ctx context.Context, older, newer string) (_ Place, areVersions bool) {
+	isProxy := func(name string) bool {
+		data, _ := w.readRegular(name) // loading reports the error
+		return skim.MayHaveBootstrap(data)
+	}
+	if isProxy(older) != isProxy(newer) {
+		return Place{}, false
+	}
+
 	both := []string{older, newer}
 	s := w.newSearch(ctx, grouping.Map(both, func(name string) project.Argument { return project.Argument{Name: name, IsNamed: true} }), both, nil, nil)
 	s.seekLoaders(newer)
@@ -148,8 +157,8 @@ func (w *Workspace) ChoosePlace(ctx context.Context, older, newer string) Place 
 		s.seekLoaders(older)
 		s.run(ctx)
 		if !isLoaded(older) {
-			return Place{Of: newer, Without: both}
+			return Place{Of: newer, Without: both}, true
 		}
 	}
-	return Place{Of: older, Without: both}
+	return Place{Of: older, Without: both}, true
 }

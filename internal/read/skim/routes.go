@@ -1,9 +1,14 @@
 package skim
 
+// MayHaveBootstrap reports whether a text has the name of a bootstrap's section of resources.
+func MayHaveBootstrap(text []byte) bool {
+	return ContainsAny(text, "static_resources", "staticResources", "dynamic_resources", "dynamicResources")
+}
+
 // MayRoute reports whether a text may say how requests reach the clusters of other files. A bootstrap without a config source uses
 // only its own.
 func MayRoute(text []byte) bool {
-	if ContainsAny(text, "static_resources", "staticResources", "dynamic_resources", "dynamicResources") {
+	if MayHaveBootstrap(text) {
 		return ContainsAny(text, "cds_config", "cdsConfig", "lds_config", "ldsConfig", "route_config_name", "routeConfigName")
 	}
 	return ContainsAny(text, "virtual_hosts", "virtualHosts", "filter_chain", "ilterChain", "api_listener", "apiListener", "clusters.aggregate")
