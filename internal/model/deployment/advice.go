@@ -27,7 +27,6 @@ func (files Inference) Advice() string {
 	return fmt.Sprintf(format, files.Hosts, files.Routes, excluded(files.Hosts), excluded(files.Routes), globsOf(hosts...), globsOf(routes...))
 }
 
-
 var (
 	globSyntax = lazy.Regexp(`[*?[\]{}\\]`)
 	plainPath  = lazy.Regexp(`^[\w./][\w./-]*$`)
