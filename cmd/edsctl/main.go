@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	_ "github.com/edsctl/edsctl/cmd/edsctl/gctune"
 	"github.com/edsctl/edsctl/internal/cli"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
@@ -16,9 +17,6 @@ import (
 func main() { os.Exit(run(os.Stdout, os.Stderr)) }
 
 func run(stdout, stderr io.Writer) int {
-	if os.Getenv("GOGC") == "" {
-		tuneGC()
-	}
 	log.SetOutput(greetingFilter{stderr})
 	return cli.Main(context.Background(), console.Env{
 		Stdin: os.Stdin, Stdout: stdout, Stderr: stderr, Getenv: os.Getenv, UserConfigDir: os.UserConfigDir,

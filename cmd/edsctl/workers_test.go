@@ -16,9 +16,6 @@ import (
 	"github.com/edsctl/edsctl/internal/dev/testworker"
 )
 
-// workerGC is a fixed setting for the garbage collector. Without one, each run would leave another tuneGC running in its worker.
-const workerGC = "400"
-
 // pathWithWorkers returns a PATH whose edsctl reuses running processes. In a full run, each command gets a process of its own.
 func pathWithWorkers(t *testing.T) string {
 	t.Helper()
@@ -47,7 +44,7 @@ func pathWithWorkers(t *testing.T) string {
 	for i := range runtime.GOMAXPROCS(0) {
 		worker := exec.CommandContext(t.Context(), self, filepath.Join(dir, fmt.Sprint(i, ".socket")))
 		worker.Args[0] = workerName
-		worker.Env = []string{"GOGC=" + workerGC}
+		worker.Env = []string{} // each run brings its own
 		if err := worker.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -57,12 +54,7 @@ func pathWithWorkers(t *testing.T) string {
 }
 
 func workerMain() {
-	err := testworker.Serve(os.Args[1], func() int {
-		if err := os.Setenv("GOGC", workerGC); err != nil {
-			panic(err)
-		}
-		return runWithFlagCheck()
-	})
+	err := testworker.Serve(os.Args[1], runWithFlagCheck)
 	fmt.Fprintln(os.Stderr, "test worker:", err)
 	os.Exit(1)
 }
