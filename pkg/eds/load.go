@@ -46,6 +46,9 @@ type Options struct {
 	DigestUnknownTypes bool
 	// ShareMetadata saves memory by letting endpoints with equal metadata point to one message, which must not be modified.
 	ShareMetadata bool
+	// Shared, if set, saves parsing a text and decoding its assignments if a loader has met an equal text before. The two then have
+	// the same endpoints, which must not be modified.
+	Shared *document.Shared
 	// ReadFile reads an EDS file that a bootstrap names and returns the name to show for it; nil: none is followed.
 	// With fs.ErrNotExist the name is the path, unless that was mapped to another place.
 	ReadFile func(bootstrap, path string) (name string, src []byte, err error)
@@ -200,6 +203,14 @@ func (r *reader) isMarked() bool {
 	return *r.marked
 }
 
+// shared returns nil for the files of other programs, which must not stay in memory.
+func (r *reader) shared() *document.Shared {
+	if r.opts.Shared == nil || !r.isMarked() {
+		return nil
+	}
+	return r.opts.Shared
+}
+
 // read finds the format and reads the file in it.
 func (r *reader) read() {
 	if r.readHostText() {
@@ -233,7 +244,7 @@ func (r *reader) read() {
 // readJSON reads a JSON document. One that protobuf's reader refuses may still be flow YAML, which is how Envoy would
 // read it under another name.
 func (r *reader) readJSON() {
-	doc, err := document.ParseJSON(r.src, r.opts.Limits)
+	doc, err := r.shared().ParseJSON(r.src, r.opts.Limits)
 	if err == nil {
 		r.documents([]*document.Document{doc}, false)
 		r.extension(JSON)
@@ -267,7 +278,7 @@ func (r *reader) readJSONLines() {
 // readYAML reads a stream of YAML documents. Envoy reads the first of them only, so an error in a later one is no
 // error for it.
 func (r *reader) readYAML() {
-	docs, err := document.ParseYAML(r.src, r.opts.Limits)
+	docs, err := r.shared().ParseYAML(r.src, r.opts.Limits)
 	if err != nil && len(docs) == 0 {
 		r.syntax(err, YAML)
 		return

@@ -54,11 +54,11 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 	parents = append(parents[:len(parents):len(parents)], name)
 	known := r.schema.Lookup(m.Descriptor()).Fields
 	m.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		if fd.Message() == nil && !known[string(fd.Name())].Deprecated {
+		if fd.Message() == nil && !known[string(fd.Name())].IsDeprecated() {
 			return true
 		}
 		at := path.Field(string(fd.Name()))
-		if known[string(fd.Name())].Deprecated {
+		if known[string(fd.Name())].IsDeprecated() {
 			out = append(out, decode.DeprecatedProblem(fd, at))
 		}
 		switch {

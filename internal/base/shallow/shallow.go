@@ -12,10 +12,15 @@ import (
 // Assignment returns a copy with its own policy, groups and lists of endpoints. The endpoints are shared until Endpoint copies
 // one. Weights are shared too, so replace them instead of changing their values.
 func Assignment(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssignment {
-	out := &endpointv3.ClusterLoadAssignment{
-		ClusterName: cla.ClusterName, NamedEndpoints: cla.NamedEndpoints, Policy: proto.CloneOf(cla.Policy),
-		Endpoints: make([]*endpointv3.LocalityLbEndpoints, len(cla.Endpoints)),
-	}
+	out := &endpointv3.ClusterLoadAssignment{}
+	CopyAssignment(out, cla)
+	return out
+}
+
+// CopyAssignment is Assignment for a message that exists already, and is empty.
+func CopyAssignment(out, cla *endpointv3.ClusterLoadAssignment) {
+	out.ClusterName, out.NamedEndpoints, out.Policy = cla.ClusterName, cla.NamedEndpoints, proto.CloneOf(cla.Policy)
+	out.Endpoints = make([]*endpointv3.LocalityLbEndpoints, len(cla.Endpoints))
 	keepUnknown(out, cla)
 	for i, g := range cla.Endpoints {
 		group := &endpointv3.LocalityLbEndpoints{
@@ -25,7 +30,6 @@ func Assignment(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAs
 		keepUnknown(group, g)
 		out.Endpoints[i] = group
 	}
-	return out
 }
 
 // WithEndpoints is Assignment with a copy of every endpoint.

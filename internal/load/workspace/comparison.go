@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/project"
 	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -37,6 +38,12 @@ type Place struct {
 // Inventories is Inventory for the old and the new side of a comparison.
 func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (inventories [2]*Inventory, errs [2]error) {
 	eachSide := func(do func(i int)) { parallel.For(len(sides), len(sides), do) }
+
+	shared := document.NewShared()
+	for _, w := range sides {
+		w.shared = shared
+		clear(w.loaders) // those that have read the cluster file share nothing
+	}
 
 	var loads [2]*partsLoading
 	eachSide(func(i int) { loads[i] = sides[i].startLoading(ctx, args[i], forTraffic) })

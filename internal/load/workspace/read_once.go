@@ -8,8 +8,8 @@ import (
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
-// ParsedOnce lets the two sides of a comparison share what they find in an unchanged file, if that is no resource. Resources are not
-// shared, because each side links and changes its own. It is safe for concurrent use.
+// ParsedOnce lets the two sides of a comparison share what they find in an unchanged file, if that is no resource, so that one of
+// them need not read it. Each side links its own resources, which share only a document.Shared. It is safe for concurrent use.
 type ParsedOnce struct {
 	IsUnchanged func(name string) bool
 	results     sync.Map // an *atomic.Pointer[File] for each name

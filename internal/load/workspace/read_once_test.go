@@ -29,3 +29,26 @@ func TestSidesShareOnlyResultsWithoutResources(t *testing.T) {
 		}
 	}
 }
+
+func TestSidesShareTheEndpointsOfEqualFiles(t *testing.T) {
+	t.Chdir(t.TempDir())
+	text := func(name, host string) string {
+		return "{cluster_name: " + name + ", endpoints: [{lb_endpoints: [{endpoint: {hostname: " + host + "}}]}]}"
+	}
+	fileSet{
+		"old/edited.yaml": text("edited", "a"), "old/same.yaml": text("same", "a"),
+		"new/edited.yaml": text("edited", "b"), "new/same.yaml": text("same", "a"),
+	}.write(t)
+
+	sides := [2]*Workspace{openWith(t, Config{Compared: true}), openWith(t, Config{Compared: true})}
+	inventories, errs := Inventories(t.Context(), sides, [2][]string{{"old"}, {"new"}})
+	if errs != [2]error{} {
+		t.Fatal(errs)
+	}
+	for i, want := range []bool{false, true} {
+		was, now := inventories[0].Assignments[i], inventories[1].Assignments[i]
+		if got := was.Assignment.Endpoints[0].LbEndpoints[0] == now.Assignment.Endpoints[0].LbEndpoints[0]; got != want {
+			t.Errorf("%s: the sides share its endpoint: %t, want %t", now.File, got, want)
+		}
+	}
+}

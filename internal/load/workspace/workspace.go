@@ -126,6 +126,8 @@ type Workspace struct {
 	unlinked         *sync.Map // the number of keys for each keyUse that has none or several
 	ignoresKeys      bool      // the workspace only finds out whether a manifest is a template
 
+	shared *document.Shared // with the other side of a comparison, or nil
+
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
 	commands  map[string][]launcher.Command  // by directory
@@ -269,6 +271,7 @@ func (w *Workspace) loaderFor(p Profile, isManifest bool) *eds.Loader {
 			DigestUnknownTypes: w.config.Compared,
 			Limits:             document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
 			ShareMetadata:      true, // whatever changes an endpoint works on a copy
+			Shared:             w.shared,
 			ReadFile:           read,
 			Keys:               keys,
 		})

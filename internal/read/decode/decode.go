@@ -44,7 +44,7 @@ func (f frame) written() string {
 	return f.name
 }
 
-// Options configure a Decoder.
+// Options configure a Decoder. One that can change the message or add a problem also belongs in outcomeKey.
 type Options struct {
 	Schema       *Schema // a cache that decoders may share; nil creates one
 	EnvoyVersion int     // minor version
@@ -122,6 +122,14 @@ func (e entry) text() string { return string(e.raw) }
 // Decode decodes the object at n into m; of several, which JSON may have, one after the other.
 func (d *Decoder) Decode(n document.Node, m proto.Message, more ...document.Node) {
 	d.AllowTypeKey = d.AllowTypeKey && envoyjson.Has(n, "@type")
+	if cla, ok := m.(*endpointv3.ClusterLoadAssignment); ok && len(more) == 0 && d.mayShare(n) {
+		d.decodeOnce(n, cla)
+		return
+	}
+	d.decode(n, m, more...)
+}
+
+func (d *Decoder) decode(n document.Node, m proto.Message, more ...document.Node) {
 	for i, n := range append([]document.Node{n}, more...) {
 		before := d.out
 		d.out = wireBuffer(n, m)
@@ -282,7 +290,7 @@ func (d *Decoder) field(e entry, oneofs *[8]*FieldInfo) {
 		}
 		*set = e.info
 	}
-	if e.info.Deprecated && isSet(v, e.info.Descriptor) {
+	if e.info.IsDeprecated() && isSet(v, e.info.Descriptor) {
 		d.deprecatedField(e)
 	}
 	switch {

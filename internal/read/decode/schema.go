@@ -102,11 +102,13 @@ type MessageInfo struct {
 // FieldInfo is what the decoder needs to know of a field.
 type FieldInfo struct {
 	Descriptor protoreflect.FieldDescriptor
-	Deprecated bool
 	wkt        wellKnown
 	Since      int        // minor version of Envoy that brought it, 0 when before all that are known
 	oneof      int        // 1 + index of the oneof that it belongs to, 0 when none
 	key, value *FieldInfo // of a map
+
+	// IsDeprecated waits until the field is used, because reading the options of all fields would slow down a short run.
+	IsDeprecated func() bool
 }
 
 // Schema finds the fields of messages by either spelling. It is filled as messages are met and may be shared.
@@ -131,9 +133,10 @@ func (s *Schema) Lookup(md protoreflect.MessageDescriptor) *MessageInfo {
 
 func newFieldInfo(fd protoreflect.FieldDescriptor) *FieldInfo {
 	info := &FieldInfo{Descriptor: fd, Since: newFields()[fd.FullName()]}
-	if o, ok := fd.Options().(*descriptorpb.FieldOptions); ok {
-		info.Deprecated = o.GetDeprecated()
-	}
+	info.IsDeprecated = sync.OnceValue(func() bool {
+		o, ok := fd.Options().(*descriptorpb.FieldOptions)
+		return ok && o.GetDeprecated()
+	})
 	if o := fd.ContainingOneof(); o != nil && !o.IsSynthetic() {
 		info.oneof = 1 + o.Index()
 	}

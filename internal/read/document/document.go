@@ -10,6 +10,7 @@ package document
 import (
 	"bytes"
 	"fmt"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -134,6 +135,7 @@ type Document struct {
 	targets    map[uint32]uint32 // of aliases
 	margins    map[uint32]int    // of block scalars: the column that indentation is measured from
 	leniences  []Lenience
+	results    *sync.Map // see Once; nil unless the document comes from a Shared
 }
 
 // Source is the text that the offsets of the document's nodes count in: the file, as UTF-8 (a file in UTF-16 or

@@ -63,7 +63,15 @@ func comparedByDiff() []string {
 // differOnlyInPlainHosts reports whether two assignments are equal apart from hosts that diff.Compare covers completely. Most
 // are, and comparing their hosts again by reflection would take half as long as reading them.
 func differOnlyInPlainHosts(was, now *endpointv3.ClusterLoadAssignment) bool {
-	return hasPlainHosts(was) && hasPlainHosts(now) && proto.Equal(withoutHosts(was), withoutHosts(now))
+	areHostsCovered := sharesHosts(was, now) || hasPlainHosts(was) && hasPlainHosts(now)
+	return areHostsCovered && proto.Equal(withoutHosts(was), withoutHosts(now))
+}
+
+// sharesHosts is true for an unchanged file, which is decoded only once.
+func sharesHosts(was, now *endpointv3.ClusterLoadAssignment) bool {
+	return slices.EqualFunc(was.GetEndpoints(), now.GetEndpoints(), func(a, b *endpointv3.LocalityLbEndpoints) bool {
+		return slices.Equal(a.GetLbEndpoints(), b.GetLbEndpoints())
+	})
 }
 
 func hasPlainHosts(cla *endpointv3.ClusterLoadAssignment) bool {
