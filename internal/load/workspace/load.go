@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
+	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/envoylog"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -259,6 +260,7 @@ func referencedFiles(files []*File) map[*File]*reference {
 		}
 	}
 
+	absPath := checkout.AbsPaths()
 	var bootstraps, others []*File
 	byPath := map[string]*File{}
 	for _, f := range files {
@@ -268,7 +270,7 @@ func referencedFiles(files []*File) map[*File]*reference {
 		}
 		others = append(others, f)
 		if followed[filepath.Base(f.Name)] {
-			byPath[AbsPath(f.Name)] = f
+			byPath[absPath(f.Name)] = f
 		}
 	}
 
@@ -278,7 +280,7 @@ func referencedFiles(files []*File) map[*File]*reference {
 			continue
 		}
 		for _, name := range f.plainFollowed() {
-			if target := byPath[AbsPath(name)]; target != nil && target != f && found[target] == nil {
+			if target := byPath[absPath(name)]; target != nil && target != f && found[target] == nil {
 				found[target] = &reference{f, name}
 			}
 		}

@@ -107,7 +107,7 @@ func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []launcher.Comm
 	}
 	entries, _ := w.config.Input.Tree.ReadDir(dir) // without the listing, a missing node is reported as usual
 	for _, entry := range entries {
-		if !names.MatchString(entry.Name()) {
+		if entry.IsDir() || !names.MatchString(entry.Name()) {
 			continue
 		}
 		data, err := w.readRegular(filepath.Join(dir, entry.Name()))

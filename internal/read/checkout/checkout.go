@@ -206,6 +206,17 @@ func AbsPath(name string) string {
 	return name
 }
 
+// AbsPaths returns AbsPath for many names. It asks for the working directory, which takes two system calls, only once.
+func AbsPaths() func(name string) string {
+	dir := AbsPath(".")
+	return func(name string) string {
+		if !filepath.IsLocal(name) {
+			return AbsPath(name)
+		}
+		return filepath.Join(dir, name)
+	}
+}
+
 // maxLinks ends a loop of symbolic links.
 const maxLinks = 40
 

@@ -22,7 +22,13 @@ type blobReader struct {
 	replies  *bufio.Reader
 	stderr   bytes.Buffer
 	close    func() error // may be called again
+
+	// kept has the first blobs by id, because an xDS file is read both as an input and for the file that references it.
+	kept      map[string][]byte
+	keptBytes int64
 }
+
+const maxKeptBytes = 32 << 20
 
 func startBlobReader(cmd *exec.Cmd) (*blobReader, error) {
 	requests, err := cmd.StdinPipe()
@@ -33,7 +39,7 @@ func startBlobReader(cmd *exec.Cmd) (*blobReader, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &blobReader{requests: requests, replies: bufio.NewReaderSize(replies, 64<<10)}
+	b := &blobReader{requests: requests, replies: bufio.NewReaderSize(replies, 64<<10), kept: map[string][]byte{}}
 	b.close = sync.OnceValue(func() error {
 		_ = requests.Close() // Wait reports any failure
 		return cmd.Wait()
@@ -53,6 +59,10 @@ func (b *blobReader) failure(err error) error {
 func (b *blobReader) read(id string, maxBytes int64) ([]byte, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if data, ok := b.kept[id]; ok && int64(len(data)) <= maxBytes {
+		return data, nil
+	}
+
 	if _, err := fmt.Fprintln(b.requests, id); err != nil {
 		return nil, b.failure(err)
 	}
@@ -72,7 +82,13 @@ func (b *blobReader) read(id string, maxBytes int64) ([]byte, error) {
 	if _, err := io.ReadFull(b.replies, data); err != nil {
 		return nil, fmt.Errorf("git cat-file: %w", err)
 	}
-	return data[:size], nil
+
+	data = data[:size:size]
+	if b.keptBytes+size <= maxKeptBytes {
+		b.kept[id] = data
+		b.keptBytes += size
+	}
+	return data, nil
 }
 
 // FetchMissing downloads those of the wanted files that a partial clone lacks. Reading them would start a fetch for each.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 )
 
@@ -27,9 +28,10 @@ func (c *Comparer) compareLocations(p result.FilePair) {
 	if !c.BothWhole() {
 		return
 	}
+	absPath := checkout.AbsPaths()
 	relative := func(f *workspace.File) (names []string) {
 		for _, name := range f.Followed {
-			rel, _ := filepath.Rel(filepath.Dir(workspace.AbsPath(f.Name)), workspace.AbsPath(name)) // both are absolute
+			rel, _ := filepath.Rel(filepath.Dir(absPath(f.Name)), absPath(name)) // both are absolute
 			names = append(names, filepath.ToSlash(rel))
 		}
 		return names
@@ -44,7 +46,7 @@ func (c *Comparer) compareLocations(p result.FilePair) {
 	}
 	for j, now := range after {
 		i, moved := gone[path.Base(now)]
-		if name := p.New.Followed[j]; moved && !slices.Contains(before, now) && workspace.AbsPath(name) != workspace.AbsPath(p.Old.Followed[i]) {
+		if name := p.New.Followed[j]; moved && !slices.Contains(before, now) && absPath(name) != absPath(p.Old.Followed[i]) {
 			text := fmt.Sprintf("moved from %s, relative to %s; the proxy may not find it", before[i], p.New.Name)
 			c.Add(result.Uncompared{Field: result.ReasonMount, Text: text, File: name}.Review(name, p.Old.Followed[i], name))
 		}
@@ -53,9 +55,10 @@ func (c *Comparer) compareLocations(p result.FilePair) {
 
 // sharedFiles returns the xDS files that both versions of a file lead to.
 func sharedFiles(p result.FilePair, isShared func(name string) bool) (names []string) {
-	before := grouping.Set(p.Old.Followed, workspace.AbsPath)
+	absPath := checkout.AbsPaths()
+	before := grouping.Set(p.Old.Followed, absPath)
 	for _, name := range p.New.Followed {
-		if before[workspace.AbsPath(name)] && isShared(name) {
+		if before[absPath(name)] && isShared(name) {
 			names = append(names, name)
 		}
 	}
