@@ -58,13 +58,24 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 	if err != nil {
 		return nil, nil, err
 	}
-	shifted, outcomes, err := solveOnce(cla, s, refs, target, simulators)
+	problems := make([]*shiftProblem, len(simulators))
+	for i, run := range simulators {
+		if problems[i], err = newShiftProblem(cla, refs, run); err != nil {
+			return nil, nil, err
+		}
+		problems[i].target = target
+	}
+
+	shifted, outcomes, err := solveOnce(problems, s)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	for range maxRounds {
-		closer, after, err := solveOnce(shifted, s, refs, target, simulators)
+		for i, p := range problems {
+			problems[i] = p.startingFrom(shifted, outcomes[i].Result)
+		}
+		closer, after, err := solveOnce(problems, s)
 		if closer == shifted || isUnreachable(err) {
 			break
 		}
@@ -80,23 +91,13 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 	return shifted, outcomes, nil
 }
 
-// solveOnce is one round of solveShift for the endpoints in refs. It returns cla itself if it finds no closer weights.
+// solveOnce is one round of solveShift for the problems of all simulators. It returns their original if it finds no closer weights.
 //
 // Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
 // estimates that factor, rounds the weights and checks them by simulation, so it needs no knowledge of individual policies.
 // The weights of the larger side stay if the share is then as exact; otherwise they change as little as possible. Locality
 // weights change only if endpoint weights cannot give the share.
-func solveOnce(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, refs []selector.Ref, target float64, simulators []simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
-	problems := make([]*shiftProblem, len(simulators))
-	for i, run := range simulators {
-		p, err := newShiftProblem(cla, refs, run)
-		if err != nil {
-			return nil, nil, err
-		}
-		p.target = target
-		problems[i] = p
-	}
-
+func solveOnce(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	shifted, outcomes, err := solveByPreference(problems, s)
 	if !isUnreachable(err) || !slices.ContainsFunc(problems, (*shiftProblem).isZoneAware) {
 		return shifted, outcomes, err
@@ -228,6 +229,12 @@ func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref,
 	}
 	p.byLocality, err = p.usesLocalityWeights()
 	return p, err
+}
+
+// startingFrom returns the problem for other weights, whose result is known. They do not change whether the simulator uses
+// locality weights, which takes another simulation to find out.
+func (p *shiftProblem) startingFrom(cla *endpointv3.ClusterLoadAssignment, result *simulate.Result) *shiftProblem {
+	return &shiftProblem{original: cla, before: result, selected: p.selected, target: p.target, simulate: p.simulate, byLocality: p.byLocality}
 }
 
 func describe(r *simulate.Result) string {
