@@ -9,15 +9,25 @@ import (
 // By collects the items that have the same key, in order of first appearance.
 func By[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
 	positions := map[K]int{}
-	for _, item := range items {
+	groupOf := make([]int, len(items))
+	var sizes []int
+	for i, item := range items {
 		k := key(item)
 		at, found := positions[k]
 		if !found {
-			at = len(groups)
+			at = len(sizes)
 			positions[k] = at
-			groups = append(groups, nil)
+			sizes = append(sizes, 0)
 		}
-		groups[at] = append(groups[at], item)
+		groupOf[i] = at
+		sizes[at]++
+	}
+
+	for _, size := range sizes { // a long list that grows is copied several times
+		groups = append(groups, make([]T, 0, size))
+	}
+	for i, at := range groupOf {
+		groups[at] = append(groups[at], items[i])
 	}
 	return groups
 }

@@ -109,12 +109,30 @@ type tally struct {
 	isRuledOut bool
 }
 
+// labelsByMetadata has the labels of the first messages that it is asked about. Endpoints with equal metadata usually share one.
+type labelsByMetadata map[*corev3.Metadata][]selector.Label
+
+func (known labelsByMetadata) of(m *corev3.Metadata) []selector.Label {
+	const limit = 1000 // beyond which each endpoint is likely to have its own
+	labels, isKnown := known[m]
+	if isKnown {
+		return labels
+	}
+
+	labels = slices.Collect(selector.Labels(m))
+	if len(known) < limit {
+		known[m] = labels
+	}
+	return labels
+}
+
 func tallyLabels(results []*simulate.Result) map[string]*tally {
 	tallies := map[string]*tally{"hash_key": {isRuledOut: true}}
+	known := labelsByMetadata{}
 	for side, r := range results {
 		for position := range r.Endpoints {
 			_, e := r.Definition(&r.Endpoints[position])
-			for label := range selector.Labels(e.GetMetadata()) {
+			for _, label := range known.of(e.GetMetadata()) {
 				t := tallies[label.Key]
 				if t == nil {
 					t = &tally{}

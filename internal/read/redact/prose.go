@@ -12,13 +12,21 @@ import (
 // values of secret fields and headers in quoted text protobuf, JSON or YAML. The message may come from any program.
 // Quotes and brackets stay, and redacting twice changes nothing.
 func Prose(text string) string {
-	if !strings.ContainsAny(text, " =@\"'") && !strings.Contains(text, "eyJ") { // a name or an address
-		return text
-	}
-	if !mayHaveSecrets(text) {
+	if isNameOrAddress(text) || !mayHaveSecrets(text) {
 		return text
 	}
 	return replaceSpans(text, merged(slices.Concat(findForms(text), findFields(text))))
+}
+
+// isNameOrAddress is asked about a million strings of a large report. strings.ContainsAny is slow on short ones.
+func isNameOrAddress(text string) bool {
+	for i := range len(text) {
+		switch text[i] {
+		case ' ', '=', '@', '"', '\'':
+			return false
+		}
+	}
+	return !strings.Contains(text, "eyJ")
 }
 
 // replaceSpans puts the placeholder in place of ordered and disjoint ranges.

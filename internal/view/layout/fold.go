@@ -61,8 +61,17 @@ func Samples[T any](items []T, limit int, variant func(T) string) (shown, rest [
 }
 
 func Partition[T any](items []T, test func(T) bool) (passed, failed []T) {
-	for _, item := range items {
-		if test(item) {
+	passes := grouping.Map(items, test)
+	count := 0
+	for _, ok := range passes {
+		if ok {
+			count++
+		}
+	}
+
+	passed, failed = slices.Grow(passed, count), slices.Grow(failed, len(items)-count)
+	for i, item := range items {
+		if passes[i] {
 			passed = append(passed, item)
 		} else {
 			failed = append(failed, item)

@@ -2,6 +2,7 @@ package simulateview
 
 import (
 	"cmp"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/task/scenario"
 	"github.com/edsctl/edsctl/internal/view/report"
@@ -19,7 +20,7 @@ type column struct {
 	isBefore     bool
 	precedesEdit bool
 	keys         []endpointKey // for each endpoint of the result
-	endpoints    map[endpointKey]*simulate.Endpoint
+	byKey        func() map[endpointKey]*simulate.Endpoint
 	levels       map[level]*simulate.Priority
 	overloaded   map[string]bool // by address
 }
@@ -30,18 +31,27 @@ const (
 )
 
 func newColumn(title string, r *simulate.Result, keys []endpointKey) column {
-	c := column{
-		title: title, result: r, keys: keys,
-		endpoints: make(map[endpointKey]*simulate.Endpoint, len(keys)), levels: map[level]*simulate.Priority{},
-	}
-	for i, key := range keys {
-		c.endpoints[key] = &r.Endpoints[i]
-	}
+	c := column{title: title, result: r, keys: keys, levels: map[level]*simulate.Priority{}}
+	c.byKey = sync.OnceValue(func() map[endpointKey]*simulate.Endpoint {
+		endpoints := make(map[endpointKey]*simulate.Endpoint, len(keys))
+		for i, key := range keys {
+			endpoints[key] = &r.Endpoints[i]
+		}
+		return endpoints
+	})
 	for i := range r.Priorities {
 		p := &r.Priorities[i]
 		c.levels[level{p.Cluster, p.Priority}] = p
 	}
 	return c
+}
+
+// find returns the column's version of an endpoint, or nil. Without an edit, it is at the same position in every column.
+func (c column) find(e listedEndpoint) *simulate.Endpoint {
+	if e.position < len(c.keys) && c.keys[e.position] == *e.key {
+		return &c.result.Endpoints[e.position]
+	}
+	return c.byKey()[*e.key]
 }
 
 // alternativeName tells a column from those of the other client or weighting, in a remark.

@@ -1,9 +1,9 @@
 package simulateview
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
+	"strconv"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/view/layout"
@@ -71,8 +71,9 @@ func keysBefore(before, after *simulate.Result, isEdited bool) []endpointKey {
 // listedEndpoint is an endpoint of any column of a table.
 type listedEndpoint struct {
 	*simulate.Endpoint
-	key     endpointKey
-	isAdded bool
+	key      *endpointKey
+	position int // in the first column that has it
+	isAdded  bool
 }
 
 // removedHealth is shown as the health of an endpoint that an edit removes.
@@ -81,31 +82,37 @@ const removedHealth = "removed"
 func isRemoved(e *simulate.Endpoint) bool { return e.Health == removedHealth }
 
 // listEndpoints returns the endpoints of all columns, each once. Those that an edit removes come last.
-func (t shareTable) listEndpoints() (all []listedEndpoint) {
-	seen := map[endpointKey]bool{}
-	for _, c := range slices.Concat(t.described(), t) {
-		for i, key := range c.keys {
-			if !seen[key] {
-				seen[key] = true
-				all = append(all, t.listEndpoint(&c.result.Endpoints[i], key))
+func (t shareTable) listEndpoints() []listedEndpoint {
+	described, before := layout.Partition(t, func(c column) bool { return !c.isBefore })
+	columns := slices.Concat(described, before)
+
+	all := make([]listedEndpoint, 0, len(columns[0].keys))
+	for at, c := range columns {
+		for i := range c.keys {
+			e := listedEndpoint{Endpoint: &c.result.Endpoints[i], key: &c.keys[i], position: i}
+			if !slices.ContainsFunc(columns[:at], func(earlier column) bool { return earlier.find(e) != nil }) {
+				all = append(all, t.withEdit(e))
 			}
 		}
 	}
 	return all
 }
 
-func (t shareTable) listEndpoint(e *simulate.Endpoint, key endpointKey) listedEndpoint {
-	if !key.isOnlyBefore {
+// withEdit marks an endpoint that an edit adds or removes.
+func (t shareTable) withEdit(listed listedEndpoint) listedEndpoint {
+	e := listed.Endpoint
+	if !listed.key.isOnlyBefore {
 		first := t[0]
-		isAdded := first.precedesEdit && first.endpoints[key] == nil && listsCluster(first.result, e.Cluster)
-		return listedEndpoint{Endpoint: e, key: key, isAdded: isAdded}
+		listed.isAdded = first.precedesEdit && first.find(listed) == nil && listsCluster(first.result, e.Cluster)
+		return listed
 	}
 
 	idle := &simulate.Endpoint{Cluster: e.Cluster, Address: e.Address, Priority: e.Priority, Locality: e.Locality, Health: removedHealth}
 	if !listsCluster(t.main().result, e.Cluster) { // the endpoint remains, but the route no longer leads to it
 		idle.Health, idle.Class, idle.Weight = e.Health, e.Class, e.Weight
 	}
-	return listedEndpoint{Endpoint: idle, key: key}
+	listed.Endpoint = idle
+	return listed
 }
 
 // listsCluster reports whether a result has the endpoints of a cluster. The name is empty for the result's only one.
@@ -128,5 +135,5 @@ func (e listedEndpoint) weightText() string {
 	if isRemoved(e.Endpoint) {
 		return ""
 	}
-	return fmt.Sprint(e.Weight)
+	return strconv.FormatUint(uint64(e.Weight), 10)
 }

@@ -212,7 +212,7 @@ func (t shareTable) endpointGrid() layout.Grid {
 
 // shareOf returns what an endpoint of any column gets in this one.
 func (c column) shareOf(e *listedEndpoint) float64 {
-	if own := c.endpoints[e.key]; own != nil {
+	if own := c.find(*e); own != nil {
 		return own.Share
 	}
 	return 0

@@ -12,9 +12,9 @@ import (
 const overCapacityRemark = "over capacity"
 
 // overloadRemark is about the last column, beside which it stands. If only an earlier one is over capacity, it says which.
-func (t shareTable) overloadRemark(key endpointKey) string {
+func (t shareTable) overloadRemark(listed listedEndpoint) string {
 	for i, c := range slices.Backward(t) {
-		switch e := c.endpoints[key]; {
+		switch e := c.find(listed); {
 		case e == nil || !c.overloaded[e.Address]:
 		case i == len(t)-1:
 			return overCapacityRemark
@@ -28,11 +28,11 @@ func (t shareTable) overloadRemark(key endpointKey) string {
 }
 
 // hostReason says why a host gets no requests, or that they fail. It names the columns if they differ.
-func (t shareTable) hostReason(key endpointKey) (text string, differs bool) {
+func (t shareTable) hostReason(listed listedEndpoint) (text string, differs bool) {
 	var reasons, named []string
 	for _, c := range t {
 		reason := ""
-		if e := c.endpoints[key]; e != nil {
+		if e := c.find(listed); e != nil {
 			reason = hostReason(c.result, e)
 		}
 		reasons = append(reasons, reason)

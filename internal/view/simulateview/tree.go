@@ -86,14 +86,14 @@ func (t shareTable) hostRows() []shareRow {
 
 func (t shareTable) hostRow(e listedEndpoint, described shareTable) shareRow {
 	row := shareRow{name: e.Address, health: e.Health, weight: e.weightText(), endpoint: e.Endpoint, figures: make([]figures, len(t))}
-	reason, differs := described.hostReason(e.key)
-	overload := described.overloadRemark(e.key)
+	reason, differs := described.hostReason(e)
+	overload := described.overloadRemark(e)
 	row.reason = e.remark(cmp.Or(overload, reason))
 	row.isOverloaded = overload != ""
 	row.isMinor = differs && !row.isOverloaded
 
 	for i, c := range t {
-		if own := c.endpoints[e.key]; own != nil {
+		if own := c.find(e); own != nil {
 			row.figures[i] = figuresOf(own)
 		}
 	}

@@ -28,9 +28,11 @@ func (t shareTable) foldedRows(showAll bool) (rows []shareRow, summarized bool) 
 	if hosts > report.LargeInput {
 		limit = maxLargeTreeRows
 	}
-	rows = flatten(mergeEqualRows(tree), 0)
-	if len(rows) <= limit || hosts <= layout.ManyItems {
-		return rows, false
+	isShort := hosts <= layout.ManyItems
+	if isShort || countLevels(tree) <= limit { // merging leaves every level its row
+		if rows = flatten(mergeEqualRows(tree), 0); isShort || len(rows) <= limit {
+			return rows, false
+		}
 	}
 	if own, others := layout.Partition(tree, shareRow.isHost); len(own) > 0 {
 		tree = append(others, levelRow("all endpoints", own))
@@ -43,6 +45,26 @@ func (t shareTable) foldedRows(showAll bool) (rows []shareRow, summarized bool) 
 }
 
 func (row shareRow) isHost() bool { return row.endpoint != nil }
+
+func countLevels(tree []shareRow) (n int) {
+	for i := range tree {
+		if row := &tree[i]; row.endpoint == nil {
+			n += 1 + countLevels(row.children)
+		}
+	}
+	return n
+}
+
+// appendEndpoints adds those of the hosts at any depth of a tree.
+func appendEndpoints(endpoints []*simulate.Endpoint, tree []shareRow) []*simulate.Endpoint {
+	for i := range tree {
+		if e := tree[i].endpoint; e != nil {
+			endpoints = append(endpoints, e)
+		}
+		endpoints = appendEndpoints(endpoints, tree[i].children)
+	}
+	return endpoints
+}
 
 func flatten(tree []shareRow, depth int) (rows []shareRow) {
 	for _, row := range tree {
@@ -83,9 +105,7 @@ func mergeEqualRows(tree []shareRow) (merged []shareRow) {
 // summarize replaces the rows of hosts with their number in the rows above.
 func summarize(tree []shareRow) []shareRow {
 	return grouping.Map(tree, func(row shareRow) shareRow {
-		all, _ := layout.Partition(flatten(row.children, 0), shareRow.isHost)
-		if len(all) > 0 {
-			endpoints := grouping.Map(all, func(host shareRow) *simulate.Endpoint { return host.endpoint })
+		if endpoints := appendEndpoints(nil, row.children); len(endpoints) > 0 {
 			row.health, row.reason = countHealth(endpoints).text(""), ""
 		}
 		row.hosts, row.children = layout.Partition(row.children, shareRow.isHost)
@@ -108,8 +128,9 @@ func mergeLocalities(tree []shareRow) []shareRow {
 		return float32(slices.Max(grouping.Map(row.figures, func(f figures) float64 { return f.share })))
 	}
 	shown, rest := layout.Shortlist(layout.WorstFirst(localities, largest), layout.ManyItems, func(row shareRow) [2]bool {
-		healthy, _ := layout.Partition(row.hosts, func(host shareRow) bool { return isHealthy(host.endpoint) })
-		return [2]bool{len(healthy) == 0, len(healthy) == len(row.hosts)}
+		hasHealthy := slices.ContainsFunc(row.hosts, func(host shareRow) bool { return isHealthy(host.endpoint) })
+		hasOthers := slices.ContainsFunc(row.hosts, func(host shareRow) bool { return !isHealthy(host.endpoint) })
+		return [2]bool{hasHealthy, hasOthers}
 	})
 	if len(rest) > 0 {
 		sum := levelRow(fmt.Sprintf("... and %d more, together", len(rest)), rest)
