@@ -154,6 +154,7 @@ type row struct {
 	edsctl, baseline command
 	bar, memoryBar   float64 // the largest ratios that pass; no memoryBar: memory is not looked at
 	maxMB            float64 // the peak memory that passes; 0 for any
+	byCPU            bool    // bar applies to CPU time, so that work on a second core counts too
 }
 
 func rows(o options, p programs, in inputs) []row {
@@ -167,14 +168,15 @@ func rows(o options, p programs, in inputs) []row {
 		return append(command{"sh", "-c", editCopyScript, p.edsctl, in.yaml, filepath.Join(o.dir, "shifted.yaml"), "shift", "zone=zone-7", "2%"}, flags...)
 	}
 	return []row{
-		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 0.6, 1.6, 0},
-		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0, 0},
-		{"100,000 endpoints in a bootstrap, against envoy --mode validate", validate(in.bootstrap), envoy, 0.5, 0, 0},
-		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0, 0},
-		{"20,000 clusters in separate files, against 2,000", validate(filepath.Join(o.dir, "deployment-20000")), validate(filepath.Join(o.dir, "deployment-2000")), 12, 12, 0},
-		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0, 0},
-		{"edit shift by locality weights in 100,000 endpoints, against validate", shift("--locality-weighted"), validate(in.yaml), 5.5, 0, 0},
-		{"edit shift that rewrites 100,000 weights, against validate", shift(), validate(in.yaml), 11.6, 0, 0},
+		{name: "100,000 endpoints in YAML, against yaml/v4's Node", edsctl: validate(in.yaml), baseline: command{p.baseline, "yaml", in.yaml}, bar: 0.6, memoryBar: 1.6},
+		{name: "100,000 endpoints in JSON, against protojson", edsctl: validate(in.json), baseline: command{p.baseline, "json", in.json}, bar: 1.3},
+		{name: "100,000 endpoints in a bootstrap, against envoy --mode validate", edsctl: validate(in.bootstrap), baseline: envoy, bar: 0.5},
+		{name: "10,000 files of 1 to 4 KB, against reading and parsing them", edsctl: validate(in.files), baseline: command{p.baseline, "files", in.files}, bar: 1.6},
+		{name: "20,000 clusters in separate files, against 2,000", edsctl: validate(filepath.Join(o.dir, "deployment-20000")), baseline: validate(filepath.Join(o.dir, "deployment-2000")), bar: 12, memoryBar: 12},
+		{name: "simulate of 100,000 endpoints, against validate", edsctl: command{p.edsctl, "simulate", in.yaml}, baseline: validate(in.yaml), bar: 1.6, byCPU: true},
+		{name: "edit of one endpoint in 100,000, against parsing the file twice", edsctl: command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, baseline: command{p.baseline, "yaml-twice", in.yaml}, bar: 1.3},
+		{name: "edit shift by locality weights in 100,000 endpoints, against validate", edsctl: shift("--locality-weighted"), baseline: validate(in.yaml), bar: 4, byCPU: true},
+		{name: "edit shift that rewrites 100,000 weights, against validate", edsctl: shift(), baseline: validate(in.yaml), bar: 11.6},
 	}
 }
 
@@ -183,7 +185,11 @@ func (r row) measure(ctx context.Context, w io.Writer, runs int) (missed int, er
 	if err != nil {
 		return 0, err
 	}
-	missed = r.print(w, "", a.seconds, b.seconds, "%.4g s", r.bar)
+	if r.byCPU {
+		missed = r.print(w, ", CPU time", a.cpu, b.cpu, "%.4g s", r.bar)
+	} else {
+		missed = r.print(w, "", a.seconds, b.seconds, "%.4g s", r.bar)
+	}
 	if r.memoryBar > 0 {
 		missed += r.print(w, ", peak memory", a.bytes/(1<<20), b.bytes/(1<<20), "%.0f MiB", r.memoryBar)
 	}
