@@ -40,8 +40,8 @@ directory that contains it, or "-" for standard input and output. A bootstrap
 that you name also stands for the EDS files that it loads, unless excluded.
 
 An edit that moves traffic prints the shares before and after, and warns of
-failing requests, overload and panic. Its clusters are taken from the directory,
-or from the neighbouring files that reference the file.
+failing requests, overload and panic. Its clusters and routes are taken from the
+other files of the project.
 
 Without --force, edit exits 1 and writes nothing if the result has errors, loses
 a name that a cluster asks for, or leaves requests with no host in service.

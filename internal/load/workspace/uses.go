@@ -84,14 +84,14 @@ func (w *Workspace) WithClustersFor(name string, uses Uses) *Workspace {
 	with.clusters, with.misshapen, with.clients = clusterOwners{}, uses.misshapen, uses.linked
 
 	var deployments []*deployment.Deployment
-	hasSubsets := false // then the routes in other files matter, wherever the cluster is
+	needsRoutes := false // those in other files, wherever the cluster is
 	target := AbsPath(name)
 	for _, use := range uses.byPath[target] {
 		r := use.resource
 		if !slices.Contains(deployments, use.deployment) {
 			deployments = append(deployments, use.deployment)
 		}
-		hasSubsets = hasSubsets || r.HasSubsets()
+		needsRoutes = needsRoutes || r.HasSubsets() || use.deployment.IsIdle(r, nil)
 
 		hasClusterElsewhere := AbsPath(r.Cluster.File) != target
 		hasBootstrapElsewhere := r.Bootstrap != nil && AbsPath(r.Bootstrap.File) != target
@@ -100,7 +100,7 @@ func (w *Workspace) WithClustersFor(name string, uses Uses) *Workspace {
 		}
 	}
 
-	isUsed := len(with.clusters) > 0 || with.misshapen.has(name) || hasSubsets
+	isUsed := len(with.clusters) > 0 || with.misshapen.has(name) || needsRoutes
 	if w.config.ClusterFile != "" || !isUsed {
 		return w
 	}

@@ -185,8 +185,15 @@ func (c *Chain) withRoutes(file string, routes *routev3.RouteConfiguration) *Cha
 	return with
 }
 
-// NamesIn returns the clusters that a listener or a route configuration names, and the route configurations that it requests.
-func NamesIn(m proto.Message) (clusters, routes []string) {
+// Names are those that a listener or a route configuration refers to.
+type Names struct {
+	Clusters []string
+	Idle     []string // those of Clusters that a route gives a weight of 0
+	Routes   []string // the route configurations that it requests
+}
+
+// NamesIn returns the Names of a message.
+func NamesIn(m proto.Message) Names {
 	chains := []*Chain{{}}
 	switch m := m.(type) {
 	case *listenerv3.Listener:
@@ -195,16 +202,24 @@ func NamesIn(m proto.Message) (clusters, routes []string) {
 		chains[0].Config = m
 	}
 
-	clusters = grouping.Map(clusterref.Within(m), func(r clusterref.Reference) string { return r.Cluster })
+	names := Names{Clusters: grouping.Map(clusterref.Within(m), func(r clusterref.Reference) string { return r.Cluster })}
 	for _, c := range chains {
 		_, upstreams := c.otherProxy()
-		clusters = append(clusters, upstreams...)
-		clusters = append(clusters, grouping.Map(c.senders(), func(s Sender) string { return s.Cluster })...)
+		names.Clusters = append(names.Clusters, upstreams...)
+		for _, s := range c.senders() {
+			names.Clusters = append(names.Clusters, s.Cluster)
+			if !s.MayHaveWeight() {
+				names.Idle = append(names.Idle, s.Cluster)
+			}
+		}
 		if rds := c.HTTP.GetRds(); rds != nil {
-			routes = append(routes, rds.GetRouteConfigName())
+			names.Routes = append(names.Routes, rds.GetRouteConfigName())
 		}
 	}
-	return slices.DeleteFunc(grouping.Distinct(clusters), func(name string) bool { return name == "" }), grouping.Distinct(routes)
+
+	names.Clusters = slices.DeleteFunc(grouping.Distinct(names.Clusters), func(name string) bool { return name == "" })
+	names.Routes = grouping.Distinct(names.Routes)
+	return names
 }
 
 func listenerChains(l eds.Listener) []*Chain {

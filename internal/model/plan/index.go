@@ -47,8 +47,8 @@ type item struct {
 	// original is the item itself, or the one that it is a copy of within an environment.
 	original *item
 
-	// names returns the clusters that a listener, some routes or an aggregate cluster lead to, and the routes that a listener requests.
-	names func() (clusters, routes []string)
+	// names returns those of a listener or some routes, or the members of an aggregate cluster.
+	names func() deployment.Names
 
 	resource *eds.Resource // of a cluster or hosts
 	service  string        // the name that an EDS cluster asks for
@@ -63,15 +63,9 @@ type item struct {
 // isServed reports whether nothing but its name leads to an item.
 func (i *item) isServed() bool { return i.kind != proxyKind && i.home == nil && !i.isLoaded }
 
-func (i *item) clusters() []string {
-	clusters, _ := i.names()
-	return clusters
-}
+func (i *item) clusters() []string { return i.names().Clusters }
 
-func (i *item) requests() []string {
-	_, routes := i.names()
-	return routes
-}
+func (i *item) requests() []string { return i.names().Routes }
 
 func (i *item) part() deployment.Part { return deployment.Part{File: i.file, Message: i.message} }
 
@@ -116,7 +110,7 @@ func (x *index) add(f *eds.File, b *eds.Bootstrap, i *item) *item {
 	i.at = cmp.Or(i.at, x.positionOf(i.file))
 	i.root, i.original, i.order = x.positionOf(f.Name), i, len(x.items)
 	if i.names == nil {
-		i.names = func() (clusters, routes []string) { return nil, nil }
+		i.names = func() deployment.Names { return deployment.Names{} }
 	}
 	x.items = append(x.items, i)
 	return i
@@ -160,7 +154,7 @@ func (x *index) addFile(f *eds.File) {
 }
 
 func routingItem(k kind, name, file string, m proto.Message) *item {
-	names := sync.OnceValues(func() ([]string, []string) { return deployment.NamesIn(m) })
+	names := sync.OnceValue(func() deployment.Names { return deployment.NamesIn(m) })
 	return &item{kind: k, name: name, file: file, message: m, names: names}
 }
 
@@ -201,7 +195,7 @@ func (x *index) addCluster(f *eds.File, resources []*eds.Resource) {
 	c := x.add(f, first.Surroundings(), &item{
 		kind: clusterKind, name: message.GetName(), file: first.Cluster.File, message: message, resource: entry,
 		at:    x.positionIn(f, first.Cluster.File, entry),
-		names: func() (clusters, routes []string) { return members, nil },
+		names: func() deployment.Names { return deployment.Names{Clusters: members} },
 	})
 	if deployment.NeedsAssignment(first) {
 		c.service = entry.Name

@@ -59,7 +59,7 @@ func (t *Topics) Add(names ...string) {
 func (t *Topics) MayBeIn(text []byte) bool { return skim.HasAnyWord(text, t.words) }
 
 // Extend adds the names that further files connect with the topics: the other name of a cluster, the members of an aggregate, a
-// proxy's local cluster, and the clusters of requested routes.
+// proxy's local cluster, and the clusters of requested routes. A cluster is idle only if the others of its routes are defined.
 func (t *Topics) Extend(files ...*eds.File) {
 	x := newIndex(files, func(file string) Place { return Place{Path: file} })
 	isTopic := func(name string) bool { return t.names[name] }
@@ -67,7 +67,7 @@ func (t *Topics) Extend(files ...*eds.File) {
 		switch {
 		case i.kind == proxyKind:
 			t.Add(i.bootstrap.LocalClusterName)
-		case i.kind == routesKind && t.requests[i.name]:
+		case i.kind == routesKind && t.requests[i.name], slices.ContainsFunc(i.names().Idle, isTopic):
 			t.Add(i.clusters()...)
 		case i.kind == clusterKind && (isTopic(i.name) || isTopic(i.service) || slices.ContainsFunc(i.clusters(), isTopic)):
 			t.Add(i.name, i.service)
