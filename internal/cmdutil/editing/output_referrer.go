@@ -8,19 +8,19 @@ import (
 	"github.com/edsctl/edsctl/internal/task/rewrite"
 )
 
-// FindReferrer returns a file nearby that would load an output file if that had some content, or nil.
-func FindReferrer(ctx context.Context, env *console.Process, file string, content []byte) (*rewrite.Referrer, error) {
+// FindReaders returns what would use an output file if that had some content. Standard output has none.
+func FindReaders(ctx context.Context, env *console.Process, file string, content []byte) (rewrite.Readers, error) {
 	if file == "" {
-		return nil, nil
+		return rewrite.Readers{}, nil
 	}
 	c, err := fileflags.Configured(ctx, env)
 	if err != nil {
-		return nil, err
+		return rewrite.Readers{}, err
 	}
 
-	referrer, notes, err := rewrite.FindReferrer(ctx, file, c, content)
-	for _, note := range notes {
+	readers, err := rewrite.FindReaders(ctx, file, c, content)
+	for _, note := range readers.Notes {
 		console.PrintLine(env.Stderr, "note: %s", note.Text)
 	}
-	return referrer, err
+	return readers, err
 }

@@ -186,11 +186,12 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 		return exit.UsageError(fmt.Errorf("create: %w", err))
 	}
 	replaced, keptShape := o.keepShape(cmd)
-	shape, referrer, err := o.fitReferrer(cmd, env, keptShape)
+	readers, err := o.findReaders(cmd.Context(), env, c.Name)
 	if err != nil {
 		return err
 	}
-	rewrite.WriteHosts(c.described, replaced, referrer.Clusters)
+	shape := o.fitReferrer(cmd, env, readers.Referrer, keptShape)
+	rewrite.WriteHosts(c.described, replaced, readers.Clusters)
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: envoyapi.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
 	if err != nil {
@@ -203,7 +204,7 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err != nil { // the target does not support it
 		return exit.WithCode(exit.Findings, fmt.Errorf("create: %w", err))
 	}
-	return o.write(cmd.Context(), env, &creation{c, assignment, t, data, replaced, referrer.AsksFor}, validation)
+	return o.write(cmd.Context(), env, &creation{c, assignment, t, data, replaced, cmp.Or(readers.Referrer, &rewrite.Referrer{}).AsksFor}, validation)
 }
 
 // validation returns the options by which the output is judged.

@@ -3,6 +3,7 @@ package create
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"slices"
@@ -50,19 +51,22 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape) {
 	return old, shape
 }
 
-// fitReferrer returns the shape to write: the one that Envoy needs if a file nearby loads the output and --to-shape is not given,
-// or else shape. It also returns that file, which is otherwise empty.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, shape eds.Shape) (eds.Shape, rewrite.Referrer, error) {
-	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
-	r, err := editing.FindReferrer(cmd.Context(), env, o.Path(), []byte(`{"cluster_name": "any"}`))
-	if r == nil {
-		return shape, rewrite.Referrer{}, err
+// findReaders returns what would use the output, which may not exist yet, if it had an assignment with a name.
+func (o *createOptions) findReaders(ctx context.Context, env *console.Process, name string) (rewrite.Readers, error) {
+	bare, err := json.Marshal(map[string]string{"cluster_name": name}) // this shape also reveals a referrer that is a template
+	if err != nil {
+		return rewrite.Readers{}, err
 	}
-	if shape != r.Shape && !cmd.Flags().Changed("to-shape") {
-		shape = r.Shape
-		console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.File, o.File, r.Shape)
+	return editing.FindReaders(ctx, env, o.Path(), bare)
+}
+
+// fitReferrer returns the shape to write: the one that Envoy needs if r is not nil and --to-shape is not given, or else shape.
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, r *rewrite.Referrer, shape eds.Shape) eds.Shape {
+	if r == nil || shape == r.Shape || cmd.Flags().Changed("to-shape") {
+		return shape
 	}
-	return shape, *r, nil
+	console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.File, o.File, r.Shape)
+	return r.Shape
 }
 
 // creation is an assignment that is ready to be written.

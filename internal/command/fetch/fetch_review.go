@@ -16,7 +16,8 @@ import (
 // checkShape refuses a document that the bootstrap of its file cannot load. Its hosts are not judged, because it is a record of
 // what was served.
 func checkShape(ctx context.Context, env *console.Process, r output.Replacement, isForced bool) error {
-	loader, err := editing.FindReferrer(ctx, env, r.File, r.Data)
+	readers, err := editing.FindReaders(ctx, env, r.File, r.Data)
+	loader := readers.Referrer
 	if loader == nil {
 		return err
 	}

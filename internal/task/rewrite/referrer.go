@@ -20,17 +20,32 @@ type Referrer struct {
 	AsksFor string
 	// IsMisshapen is set if Envoy cannot load the output, because of its shape or format.
 	IsMisshapen bool
-	Clusters    []*workspace.Assignment // that would use the assignment, with their proxies
 }
 
-// FindReferrer returns a file nearby that would load an output file if that had some content. If there is none, the notes say
-// what could not be searched.
-func FindReferrer(ctx context.Context, file string, c workspace.Config, content []byte) (*Referrer, diag.Notes, error) {
+// Readers are what would use an output file.
+type Readers struct {
+	Referrer *Referrer               // nil if no file would load it
+	Clusters []*workspace.Assignment // that would get its assignments, with their proxies
+	Notes    diag.Notes              // say what could not be searched for a Referrer
+}
+
+// FindReaders returns those in the project of a file if that had some content.
+func FindReaders(ctx context.Context, file string, c workspace.Config, content []byte) (Readers, error) {
 	nearby, err := linkUnsaved(ctx, c, map[string][]byte{file: content})
-	if found := referrersIn(nearby.Files)[workspace.AbsPath(file)]; found != nil {
-		return found, nil, err
+	path := workspace.AbsPath(file)
+
+	readers := Readers{Referrer: referrersIn(nearby.Files)[path]}
+	if readers.Referrer == nil {
+		readers.Notes = nearby.Notes
 	}
-	return nil, nearby.Notes, err
+	for _, f := range nearby.Files {
+		for _, r := range f.Resources {
+			if r.Cluster != nil && workspace.AbsPath(r.File) == path {
+				readers.Clusters = append(readers.Clusters, &workspace.Assignment{Resource: r, Deployment: f.Deployments.Of(r)})
+			}
+		}
+	}
+	return readers, err
 }
 
 // linkUnsaved links some contents, as if they were saved, with the project.
@@ -64,9 +79,6 @@ func newReferrer(f *workspace.File, r *eds.Resource) *Referrer {
 	}
 	if r.NamedBy != nil && !f.Unevaluated() {
 		found.AsksFor = r.NamedBy.Name
-	}
-	if r.Cluster != nil {
-		found.Clusters = append(found.Clusters, &workspace.Assignment{Resource: r, Deployment: f.Deployments.Of(r)})
 	}
 	return found
 }
