@@ -1,5 +1,5 @@
 // Package workspace turns the paths on a command line into loaded, linked and validated resources. Every command that reads
-// configuration goes through it, so they all see the same deployment.
+// configuration goes through it, and gets its pairs from one plan. The clusters of --cluster and of an edit are attached afterwards.
 //
 // [Open] returns a [Workspace]. Its two main methods, [Workspace.Validate] and [Workspace.Inventory], share the first five of
 // these stages. Start with loadParts in parts.go, which calls them in order. A name with * stands for several files.
