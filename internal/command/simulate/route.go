@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
@@ -61,6 +62,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 			return nil, nil, err
 		}
 		l.unsimulated = cmp.Or(l.unsimulated, l.missedByFlows(withoutFile, p, flows))
+		l.noteMissingInputs(inv, p, flows)
 		listeners = append(listeners, p.Routes().Listeners()...)
 		options := withDocumentedOverride(p.SimulationOptions(l.shared))
 		options.MetadataMatch = match
@@ -85,6 +87,26 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	}
 	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"),
 		"pass a bootstrap with listeners, its LDS and RDS files, a config dump, or the output of 'edsctl fetch --with-listeners'")
+}
+
+// noteMissingInputs names what the paths lack for some served routes: an assignment whose name differs from its cluster's, or a
+// whole cluster. Another file then stands in for that, and may be an old copy.
+func (l *subjectLoader) noteMissingInputs(inv *workspace.Inventory, p *workspace.Proxy, flows []*route.Flow) {
+	if p.Bootstrap != nil || !l.inputs.OnlyFiles || len(inv.Sidecars)+len(inv.Built) > 0 {
+		return
+	}
+
+	isInput := grouping.Set(inv.Files, func(f *workspace.File) string { return f.Name })
+	splits := grouping.Map(flows, func(f *route.Flow) *simulate.Split { return f.Split(diag.Envoy, nil, l.shared) })
+	for _, name := range clustersWithTraffic(splits) {
+		switch r := p.Assignment(name); {
+		case r == nil || r.Cluster == nil:
+		case r.Kind() == eds.KindCluster && r.Name != name:
+			l.gaps.AddNotes(diag.Notef("cluster-context", "cluster %s asks for the assignment %q, which is not in the input", name, r.Name))
+		case !r.Cluster.FromFlag && !isInput[r.File] && !isInput[r.Cluster.File]:
+			l.gaps.AddNotes(diag.Notef("cluster-context", "cluster %s is taken from %s, which is not among the paths", name, r.Cluster.File))
+		}
+	}
 }
 
 // simulateFlow simulates a flow without the labels that a filter may set. The requests that depend on them are untraced.
