@@ -67,7 +67,7 @@ func TestFiltersUnderGRPC(t *testing.T) {
 			if tt.succeeds {
 				code = 0
 			}
-			server := []string{c.url(), "--plaintext", "--node-id=rig", "--client=grpc", "--cluster-wait=10s"}
+			server := []string{c.url(), "--plaintext", "--node-id=rig", "--client=grpc-go", "--cluster-wait=10s"}
 			for _, command := range [][]string{{"validate"}, {"why"}, {"simulate", "--route", grpcTarget + "/shop.Cart/Get"}} {
 				edsctl(c.t, append(command, server...)...).want(c.t, code)
 			}
