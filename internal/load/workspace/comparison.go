@@ -113,7 +113,7 @@ func (l *loading) contextNotes(unnamed map[string]bool) diag.Notes {
 }
 
 // locators returns the functions that place files under the settings of the revision and of the working tree. A file that the new
-// settings exclude is paired on neither side, so that only the doubtful pairs differ.
+// settings exclude is paired on neither side, so that only the doubtful pairs differ, unless an environment of the revision lists it.
 func (c *Change) locators(w *Workspace, files []*File, s *search) (earlier, own func(string) plan.Place) {
 	earlier = w.locator(w.projects, files, s)
 	listed := earlier
@@ -122,7 +122,7 @@ func (c *Change) locators(w *Workspace, files []*File, s *search) (earlier, own 
 	}
 	return earlier, func(name string) plan.Place {
 		place := listed(name)
-		place.IsExcluded = c.Settings.Excluded(name)
+		place.IsExcluded = c.Settings.Excluded(name) && len(earlier(name).Listings) == 0
 		return place
 	}
 }

@@ -64,7 +64,10 @@ func baseFailure(name string, failure *rendering.Error, results []*result.Result
 // retiredCommand returns the result for a rendering whose new side is not known, because only the command of the base may run.
 func retiredCommand(name string, failure *rendering.Error) *result.Result {
 	u := result.Uncompared{Field: result.ReasonUnrendered, Text: "its old command fails on the new version: " + failure.Err.Error(), File: name}
-	return u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "the new command renders what you intend, or none is needed", "")
+	const advice = "check that the new command renders what you intend, or that none is needed"
+	r := u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "", advice)
+	r.Reasons[0].Level = result.Fail // or a change could escape every limit and assertion under --gate harm
+	return r
 }
 
 // namePlaces adds the template and the object to the places in renderings.
