@@ -341,7 +341,6 @@ type keyPlace struct {
 }
 
 var (
-	bootstrapKey  = lazy.Regexp(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*:`)
 	serverKey     = lazy.Regexp(`\b(ads|self|api_config_source|apiConfigSource)["']?\s*:`)
 	referencedKey = lazy.Regexp(`\s#.*|^#.*|\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
 )
@@ -365,7 +364,7 @@ func (b *builds) keyOf(key *kustomize.Key) *builtKey {
 	}
 
 	k.isConfiguration = MentionsEnvoy(text) || skim.ContainsAny(text, "cluster_name", "clusterName")
-	k.isBootstrap = skim.ContainsAny(text, "ic_resources", "icResources") && bootstrapKey().Match(text)
+	k.isBootstrap = skim.HasBootstrap(text)
 	k.isHosts = holdsOnlyAssignments(text)
 	k.asksServer = k.isConfiguration && serverKey().Match(text)
 	if skim.MayReference(k.Name, text) {

@@ -145,7 +145,7 @@ func (c *Change) hasLostFile(passed []string, found string) bool {
 func (w *Workspace) ChoosePlace(ctx context.Context, older, newer string) (_ Place, areVersions bool) {
 	isProxy := func(name string) bool {
 		data, _ := w.readRegular(name) // loading reports the error
-		return skim.MayHaveBootstrap(data)
+		return skim.HasBootstrap(data)
 	}
 	if isProxy(older) != isProxy(newer) {
 		return Place{}, false

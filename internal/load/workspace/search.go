@@ -214,7 +214,7 @@ func (s *search) decode(texts []*text) {
 
 	turnOf := func(t *text) int {
 		switch {
-		case t.mayReference && skim.MayHaveBootstrap(t.source):
+		case t.mayReference && skim.ContainsAny(t.source, "_resources", "cResources"):
 			return 0
 		case t.mayReference:
 			return 1

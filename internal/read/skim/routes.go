@@ -1,14 +1,18 @@
 package skim
 
-// MayHaveBootstrap reports whether a text has the name of a bootstrap's section of resources.
-func MayHaveBootstrap(text []byte) bool {
-	return ContainsAny(text, "static_resources", "staticResources", "dynamic_resources", "dynamicResources")
+import "github.com/edsctl/edsctl/internal/base/lazy"
+
+var bootstrapSection = lazy.Regexp(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*[:{]`)
+
+// HasBootstrap reports whether a text has a bootstrap's section of resources, other than in a comment.
+func HasBootstrap(text []byte) bool {
+	return ContainsAny(text, "ic_resources", "icResources") && bootstrapSection().Match(text)
 }
 
 // MayRoute reports whether a text may say how requests reach the clusters of other files. A bootstrap without a config source uses
 // only its own.
 func MayRoute(text []byte) bool {
-	if MayHaveBootstrap(text) {
+	if ContainsAny(text, "static_resources", "staticResources", "dynamic_resources", "dynamicResources") {
 		return ContainsAny(text, "cds_config", "cdsConfig", "lds_config", "ldsConfig", "route_config_name", "routeConfigName")
 	}
 	return ContainsAny(text, "virtual_hosts", "virtualHosts", "filter_chain", "ilterChain", "api_listener", "apiListener", "clusters.aggregate")
