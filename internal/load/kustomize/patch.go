@@ -99,6 +99,9 @@ func (e *evaluation) merge(o *Object, edit *Edit) {
 	if o.IsWorkload() {
 		o.workload = merged(o.workload, k8s.Value(patch.Node))
 	}
+	if o.IsWorkload() && strings.Contains(o.Group, ".") { // only a schema tells whether the lists of a custom resource are merged
+		o.doubt(PodPath(o.Kind))
+	}
 	if !o.HoldsKeys() {
 		o.Edits = append(o.Edits, edit)
 		return

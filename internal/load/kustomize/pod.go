@@ -167,7 +167,7 @@ func (o *Object) doubt(path []string) {
 // renameImage applies an entry of images.
 func (o *Object) renameImage(entry document.Node) {
 	for i, container := range listAt(o.workload, append(PodPath(o.Kind), "containers")...) {
-		if imageName(textAt(container, "image")) == field(entry, "name").Text() {
+		if imageName(textAt(container, "image")) == imageName(field(entry, "name").Text()) {
 			path := append(PodPath(o.Kind), "containers", strconv.Itoa(i), "image")
 			o.workload, _ = operated(o.workload, "replace", path, field(entry, "newName").Text())
 		}

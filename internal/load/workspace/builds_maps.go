@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"slices"
 	"strings"
@@ -19,8 +20,9 @@ type builtMap struct {
 	*kustomize.Object
 	keys                           []*builtKey
 	hasBootstrap, hasConfiguration bool
-	containers                     []*kustomize.Container // that mount it
-	companions                     []*kustomize.Object    // what those of the first workload mount
+	containers                     []*kustomize.Container // that mount it, and may be Envoy's
+	workload                       *kustomize.Object      // the first that mounts it
+	companions                     []*kustomize.Object    // what the containers of that mount beside it
 }
 
 // builtMaps are those of one build.
@@ -42,6 +44,7 @@ func (b *builds) mapsOf(build *kustomize.Build) builtMaps {
 
 	isOfProxy := map[*kustomize.Object]bool{}
 	for _, workload := range build.Objects {
+		showsEnvoy := slices.ContainsFunc(workload.Containers, startsEnvoy)
 		for _, c := range workload.Containers {
 			mounted := grouping.Distinct(grouping.Map(c.Mounts(), func(mount kustomize.Mount) *kustomize.Object { return mount.Object }))
 			for _, o := range mounted {
@@ -50,8 +53,10 @@ func (b *builds) mapsOf(build *kustomize.Build) builtMaps {
 					continue
 				}
 
-				m.containers = append(m.containers, c)
-				if slices.Contains(workload.Containers, m.containers[0]) {
+				if !showsEnvoy || startsEnvoy(c) {
+					m.containers = append(m.containers, c)
+				}
+				if m.workload = cmp.Or(m.workload, workload); m.workload == workload {
 					m.companions = append(m.companions, mounted...)
 				}
 				for _, other := range mounted {

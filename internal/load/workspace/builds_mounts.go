@@ -1,12 +1,14 @@
 package workspace
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
@@ -36,7 +38,13 @@ func bootstrapPath(c *kustomize.Container) (file string, isDirect bool) {
 	if !path.IsAbs(words[i]) || strings.ContainsAny(words[i], "${") {
 		return "", false
 	}
-	return words[i], c.HasCommand || isOfficial
+	entryPoint, _ := c.Find("/docker-entrypoint.sh")
+	return words[i], c.HasCommand || isOfficial && entryPoint == nil
+}
+
+func startsEnvoy(c *kustomize.Container) bool {
+	file, _ := bootstrapPath(c)
+	return file != ""
 }
 
 // absence says why a container has no file at a path, or returns "" if it may have one. Outside its volumes, the image may have it,
@@ -49,8 +57,9 @@ func absence(c *kustomize.Container, file string, isMeantForVolume bool) string 
 		})
 	}
 
+	mayBeLinked := strings.HasPrefix(strings.TrimPrefix(file, "/var"), "/run/") // in most images, /var/run leads to /run
 	switch volume, key := c.Find(file); {
-	case volume == nil && isMeantForVolume:
+	case volume == nil && isMeantForVolume && !mayBeLinked:
 		return fmt.Sprintf("no volume of container %q is mounted there", c.Name)
 	case volume != nil && volume.IsKnown && key == nil && !slices.ContainsFunc(volume.Mounts, hasTemplate):
 		return fmt.Sprintf("what is mounted at %s has no such key", volume.Path)
@@ -59,31 +68,31 @@ func absence(c *kustomize.Container, file string, isMeantForVolume bool) string 
 }
 
 // find returns the key that is mounted at a path, or else says why the proxy is certain to have no such file.
-func (g *keyGroup) find(file string) (_ *builtKey, whyAbsent string) {
+func (g *keyGroup) find(file string) (found *builtKey, whyAbsent string) {
 	if !path.IsAbs(file) {
 		return nil, ""
 	}
 
+	hasOneBootstrap := len(grouping.Where(g.keys, func(key *builtKey) bool { return key.isBootstrap })) == 1
 	mayExist := false
 	for _, c := range g.containers {
 		volume, key := c.Find(file)
-		if key != nil {
-			return g.byKey[key], ""
-		}
+		found = cmp.Or(found, g.byKey[key])
 		if c.IsInit {
 			continue
 		}
 
-		_, isDirect := bootstrapPath(c)
+		started, isDirect := bootstrapPath(c)
 		why := absence(c, file, g.startsDirectly && isDirect && g.byName[path.Base(file)] != nil)
-		mayExist = mayExist || volume != nil && why == ""
-		if why != "" {
-			whyAbsent = why
+		if why != "" && started != "" && hasOneBootstrap { // whatever other workloads have
+			return nil, why
 		}
+		mayExist = mayExist || volume != nil && why == ""
+		whyAbsent = cmp.Or(why, whyAbsent)
 	}
 
-	if mayExist {
-		return nil, ""
+	if mayExist || found != nil {
+		return found, ""
 	}
 	return nil, whyAbsent
 }
