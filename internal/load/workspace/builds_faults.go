@@ -3,6 +3,7 @@ package workspace
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -55,8 +56,10 @@ func isFatal(p *kustomize.Problem) bool {
 
 // faults returns those of the renderings, and of the selected builds.
 func (b *builds) faults(files []*File) (faults []BuildFault) {
-	for _, out := range b.w.config.Renderings {
-		faults = append(faults, b.faultsOfRendering(out)...)
+	for _, f := range files {
+		if f.Rendering != nil {
+			faults = append(faults, b.faultsOfRendering(f)...)
+		}
 	}
 	if len(b.all) == 0 {
 		return faults
@@ -90,19 +93,21 @@ func (b *builds) faults(files []*File) (faults []BuildFault) {
 }
 
 // faultsOfRendering returns the files that the workloads in the output of a command lack. Its keys are linked by their names.
-func (b *builds) faultsOfRendering(out *rendering.Output) []BuildFault {
+func (b *builds) faultsOfRendering(f *File) []BuildFault {
+	out := f.Rendering
 	if !bytes.Contains(out.Data, []byte("volumeMounts")) || !MentionsEnvoy(out.Data) {
 		return nil
 	}
 
 	build, fault := b.reader.Rendered(out.Name, out.Data), BuildFault{Dir: out.Name, IsDeployed: true}
-	maps := b.mapsOf(build)
+	missing := slices.Collect(maps.Values(f.missingFiles()))
+	built := b.mapsOf(build)
 	faults := b.absentBootstraps(build, fault)
-	for _, m := range maps.all {
+	for _, m := range built.all {
 		if !m.hasBootstrap || len(m.containers) == 0 {
 			continue
 		}
-		for file, why := range b.newGroup(build, b.around(m, maps)).misplacedKeys() {
+		for file, why := range b.newGroup(build, b.around(m, built)).absentFiles(missing) {
 			if _, isMapped := b.w.mapPath(file); !isMapped {
 				faults = append(faults, b.faultAt(m.containers[0].Place, fault, ruleNoBootstrap, absentMessage(file, why), hintAbsent)...)
 			}

@@ -73,20 +73,9 @@ func (b *builds) judge(ctx context.Context, files []*File, reports []validate.Re
 
 // failAbsentKeys makes an error of each missing file that nothing can supply.
 func (g *keyGroup) failAbsentKeys(f *File, report *validate.Report) {
-	entries := slices.Concat(f.Resources, grouping.Map(f.Configs, func(c *eds.Config) *eds.Resource { return c.Entry }))
-	for _, r := range f.Resources {
-		if r.NamedBy != nil { // it has taken the place of the missing file
-			entries = append(entries, r.NamedBy)
-		}
-	}
-
 	absent := map[findingPlace]string{}
-	for _, entry := range entries {
-		for _, ref := range entry.References {
-			if ref.IsMissing() {
-				absent[findingPlace{ref.Problem.Rule, entry.File, ref.Problem.Span.Start}] = g.loaded.workspace.Absence(ref.Path)
-			}
-		}
+	for place, file := range f.missingFiles() {
+		absent[place] = g.loaded.workspace.Absence(file)
 	}
 
 	for i, finding := range report.Findings {
@@ -97,6 +86,26 @@ func (g *keyGroup) failAbsentKeys(f *File, report *validate.Report) {
 			report.Findings[i] = finding
 		}
 	}
+}
+
+// missingFiles returns the paths that a file references in vain, by the places of their findings.
+func (f *File) missingFiles() map[findingPlace]string {
+	entries := slices.Concat(f.Resources, grouping.Map(f.Configs, func(c *eds.Config) *eds.Resource { return c.Entry }))
+	for _, r := range f.Resources {
+		if r.NamedBy != nil { // it has taken the place of the missing file
+			entries = append(entries, r.NamedBy)
+		}
+	}
+
+	missing := map[findingPlace]string{}
+	for _, entry := range entries {
+		for _, ref := range entry.References {
+			if ref.IsMissing() {
+				missing[findingPlace{ref.Problem.Rule, entry.File, ref.Problem.Span.Start}] = ref.Path
+			}
+		}
+	}
+	return missing
 }
 
 func (b *builds) addHarm(finding diag.Finding, g *keyGroup) {

@@ -101,8 +101,9 @@ func absentMessage(file, why string) string {
 	return fmt.Sprintf("the file %q does not exist, because %s", file, why)
 }
 
-// misplacedKeys yields each path to which a bootstrap leads, and that lacks the xDS resources of the key with its name. It says why.
-func (g *keyGroup) misplacedKeys() iter.Seq2[string, string] {
+// absentFiles yields each file of xDS resources to which a bootstrap leads, and that its container lacks. It says why. missing are
+// the references for which the loader has found no key.
+func (g *keyGroup) absentFiles(missing []string) iter.Seq2[string, string] {
 	return func(yield func(file, why string) bool) {
 		loaded := slices.DeleteFunc(slices.Clone(g.keys), func(key *builtKey) bool { return !key.isBootstrap })
 		isSeen := map[string]bool{}
@@ -116,7 +117,7 @@ func (g *keyGroup) misplacedKeys() iter.Seq2[string, string] {
 				hasResources := slices.ContainsFunc(g.byName[path.Base(file)], func(key *builtKey) bool { return key.isConfiguration && !key.isBootstrap })
 				if key, why := g.find(file); key != nil {
 					loaded = append(loaded, key)
-				} else if why != "" && hasResources && !yield(file, why) {
+				} else if why != "" && (hasResources || slices.Contains(missing, file)) && !yield(file, why) {
 					return
 				}
 			}
