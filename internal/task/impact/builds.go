@@ -13,6 +13,8 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
@@ -309,8 +311,11 @@ func addBuildFaults(report *result.Report, before, after side.Side, o match.Opti
 	for _, f := range workspace.JoinFaults(faults) {
 		at := diff.Change{Kind: result.KindFile, Field: f.Rule, Text: f.Message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 		reason := result.NewReason(f.Rule, f.File, at, f.Message+" ["+f.Rule+"]")
-		if f.Severity != diag.Error {
+		switch {
+		case f.Severity != diag.Error:
 			reason = reason.ForReview("this build is not deployed as it is")
+		case f.IsUncertain && !mayBeForProxy(before.Tree, f.Missing):
+			reason = reason.ForReview("a step before Kustomize writes that file")
 		}
 		reason.Display.Advice = f.Hint
 
@@ -318,4 +323,10 @@ func addBuildFaults(report *result.Report, before, after side.Side, o match.Opti
 		r.AddReason(reason)
 		report.Results = append(report.Results, r)
 	}
+}
+
+// mayBeForProxy is false for a file, such as a Secret, that has neither Envoy's configuration nor a workload.
+func mayBeForProxy(tree input.Tree, name string) bool {
+	text, err := tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
+	return err != nil || workspace.MentionsEnvoy(text) || skim.ContainsAny(text, "containers", "cluster_name", "clusterName")
 }
