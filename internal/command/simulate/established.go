@@ -125,6 +125,12 @@ func (l *subjectLoader) findOutage(inv *workspace.Inventory) *diag.Finding {
 		return nil
 	}
 
+	var outages []*diag.Finding
+	for _, fault := range inv.BuildFaults() {
+		if fault.FailsRequests {
+			outages = append(outages, &fault.Finding)
+		}
+	}
 	for _, f := range inv.Files {
 		if f.Referenced || f.Err != nil || f.Unevaluated() {
 			continue
@@ -132,17 +138,22 @@ func (l *subjectLoader) findOutage(inv *workspace.Inventory) *diag.Finding {
 		for _, finding := range f.Report().Findings {
 			level, isSet := f.Profile.Validation.RuleLevels[finding.Rule]
 			if finding.FailsRequests && (!isSet || level == diag.Error) {
-				return &finding
+				outages = append(outages, &finding)
 			}
 		}
 	}
-	return nil
+	return cmp.Or(append(grouping.Where(outages, precedesRouting), outages...)...)
+}
+
+// precedesRouting reports whether an outage stops requests before they reach a route, so that no result can show it.
+func precedesRouting(outage *diag.Finding) bool {
+	return slices.Contains([]string{"cluster-needs-http2", "cluster-unknown", "config-path-not-found", "router-missing", "tls-inspector-missing"}, outage.Rule)
 }
 
 // unseenOutageError keeps --max-failed from passing if no result shows an outage, such as that of a filter. outage may be nil.
 func unseenOutageError(outage *diag.Finding, results []*simulate.Result) error {
 	hasFailures := func(r *simulate.Result) bool { return r.Outcome != nil && r.Outcome.Failed > 0 }
-	if outage == nil || slices.ContainsFunc(results, hasFailures) {
+	if outage == nil || !precedesRouting(outage) && slices.ContainsFunc(results, hasFailures) {
 		return nil
 	}
 
