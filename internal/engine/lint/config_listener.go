@@ -121,6 +121,10 @@ func (k configCheck) dynamicAddress(l *listenerv3.Listener, at diag.Path) {
 
 // listener checks that a listener can accept connections and choose a filter chain for them.
 func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
+	if l.GetInternalListener() != nil && k.c.Bootstrap != nil && !k.c.Bootstrap.HasInternalListener {
+		k.reject(problemf("listener-invalid", at.Field("internal_listener"), "an internal listener needs the bootstrap extension envoy.bootstrap.internal_listener"),
+			fmt.Sprintf("error adding listener named '%s': InternalListener bootstrap extension is mandatory", l.GetName()))
+	}
 	if l.GetApiListener() != nil || l.GetInternalListener() != nil {
 		return
 	}
