@@ -21,7 +21,7 @@ type Result struct {
 	Line    int      `json:"line,omitempty"`
 	Client  string   `json:"client"`
 	Cluster *Cluster `json:"cluster,omitempty"`
-	// Environments are those of a project's settings that deploy it. The caller sets them.
+	// Environments are those of a project's settings that deploy it.
 	Environments []string `json:"environments,omitempty"`
 	// APIVersion that the assignment is written in; it is simulated after the upgrade to v3.
 	APIVersion string `json:"api_version,omitempty"`

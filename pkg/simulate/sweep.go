@@ -20,7 +20,7 @@ type Sweep struct {
 	Client   string `json:"client"`
 	Selector string `json:"selector"`
 	Selected int    `json:"selected"` // endpoints
-	// Environments are those of a project's settings that deploy it. The caller sets them.
+	// Environments are those of a project's settings that deploy it.
 	Environments []string `json:"environments,omitempty"`
 	// Priorities are the levels that the points have shares for.
 	Priorities []uint32     `json:"priorities"`

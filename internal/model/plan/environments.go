@@ -23,7 +23,7 @@ type member struct {
 type environment struct {
 	name     string
 	members  []member
-	deployed []*item // see the function
+	deployed []*item // copies of the members that no later one replaces
 }
 
 // environmentsOf returns those of some items, in the order of their names.

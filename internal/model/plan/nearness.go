@@ -153,5 +153,5 @@ func (a *area) withMostWords(words []string, accepts func(*item) bool) (found []
 	if most > 0 {
 		return found
 	}
-	return grouping.Where(a.items, func(i *item) bool { return accepts(i) })
+	return grouping.Where(a.items, accepts)
 }

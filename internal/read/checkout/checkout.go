@@ -28,8 +28,6 @@ type Scope struct {
 	named map[string]bool   // the directories of the arguments, absolute
 	git   map[string]string // results of gitRoot
 	dirs  sync.Map          // results of RealPath for directories
-
-	includesProject bool
 }
 
 // Add records files, directories and globs that the user named.
@@ -45,7 +43,6 @@ func (s *Scope) Add(args ...string) {
 			s.named[s.abs(base)] = true
 		case info.IsDir():
 			s.named[s.abs(arg)] = true
-			s.includesProject = s.includesProject || Contains(RealPath(s.abs(arg)), s.project())
 		default:
 			s.named[filepath.Dir(s.abs(arg))] = true
 		}
@@ -65,13 +62,6 @@ func (s *Scope) Project() string {
 }
 
 func (s *Scope) project() string { return cmp.Or(s.gitRoot(s.cwd), s.cwd) }
-
-// IncludesProject reports whether the user named the directory of Project, or one above it.
-func (s *Scope) IncludesProject() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.includesProject
-}
 
 func (s *Scope) prepare() {
 	if s.named == nil {
