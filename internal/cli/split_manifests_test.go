@@ -118,6 +118,9 @@ func (m manifests) changeTo(t *testing.T, next manifests) {
 		}
 	}
 	next.write(t)
+
+	// Otherwise it depends on the clock which of the rewritten files git reports as changed. Its exit code says whether any has.
+	_ = exec.CommandContext(t.Context(), "git", "update-index", "-q", "--refresh").Run()
 }
 
 // reread returns what the files hold now.

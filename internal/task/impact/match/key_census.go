@@ -20,8 +20,8 @@ type keysByName map[string][]k8s.StoredKey
 
 func (c *Comparison) newKeyCensus() KeyCensus {
 	var others []string // the compared paths need not include the old or the new manifest of a key
-	if c.Checkout != nil {
-		others = slices.Clone(c.Checkout.Changed)
+	if c.Checkout != nil { // both sides count the same files, or a copy that only one has linked would look like a move
+		others = slices.Concat(c.Checkout.Changed, grouping.Map(slices.Concat(c.Old.Files, c.New.Files), side.FileName))
 	}
 	for _, f := range c.Old.Files {
 		for _, m := range f.Manifests {
