@@ -19,7 +19,7 @@ type KeyCensus struct {
 type keysByName map[string][]k8s.StoredKey
 
 func (c *Comparison) newKeyCensus() KeyCensus {
-	var others []string // the compared paths need not include the old or the new manifest of a key
+	var others []string    // the compared paths need not include the old or the new manifest of a key
 	if c.Checkout != nil { // both sides count the same files, or a copy that only one has linked would look like a move
 		others = slices.Concat(c.Checkout.Changed, grouping.Map(slices.Concat(c.Old.Files, c.New.Files), side.FileName))
 	}
