@@ -26,7 +26,7 @@ func TestParse(t *testing.T) {
 	} {
 		got, err := Parse(tt.text)
 		if got.Name != tt.name || !slices.Equal(got.Words, tt.words) || (err != nil) != (tt.words == nil) {
-			t.Errorf("Parse(%q) = %q, %v", tt.text, got, err)
+			t.Errorf("Parse(%q) = %+v, %v", tt.text, got, err)
 		}
 	}
 }
