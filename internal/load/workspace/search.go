@@ -151,13 +151,18 @@ func (s *search) seekPartners(files []*File) {
 			s.topics.Add(titlesOf(f.Name)...)
 		}
 	}
+	s.extendTopics()
+}
+
+func (s *search) extendTopics() {
+	s.topics.Extend(grouping.Map(s.found, func(f *File) *eds.File { return f.File })...)
 }
 
 // run decodes the files that are sought, and those that these make relevant.
 func (s *search) run(ctx context.Context) {
 	for wanted := s.takeWanted(); len(wanted) > 0 && ctx.Err() == nil; wanted = s.takeWanted() {
 		s.decode(wanted)
-		s.topics.Extend(grouping.Map(s.found, func(f *File) *eds.File { return f.File })...)
+		s.extendTopics()
 	}
 }
 

@@ -14,6 +14,8 @@ type Topics struct {
 	names    map[string]bool
 	words    map[string]bool // the first of each name
 	requests map[string]bool // the routes that the listeners of those files ask for
+	// lacksClusters is set while the files have only assignments, and no cluster is known to ask for one. No pair exists then.
+	lacksClusters bool
 
 	// NeedsRouting is set if the files have anything that another can serve or ask for.
 	NeedsRouting bool
@@ -43,6 +45,7 @@ func NewTopics(files ...*eds.File) *Topics {
 		t.NeedsRouting = t.NeedsRouting || i.isServed() || len(i.requests()) > 0
 	}
 	t.NeedsRouting = t.NeedsRouting || len(t.names) > 0
+	t.lacksClusters = len(ofKind(x.items, hostsKind)) == len(x.items)
 	return t
 }
 
@@ -55,8 +58,10 @@ func (t *Topics) Add(names ...string) {
 	}
 }
 
-// MayBeIn reports whether a text may have one of the topics.
-func (t *Topics) MayBeIn(text []byte) bool { return skim.HasAnyWord(text, t.words) }
+// MayBeIn reports whether a text may have one of the topics, in a resource that matters.
+func (t *Topics) MayBeIn(text []byte) bool {
+	return (!t.lacksClusters || skim.HasEDSClusters(text)) && skim.HasAnyWord(text, t.words)
+}
 
 // Extend adds the names that further files connect with the topics: the other name of a cluster, the members of an aggregate, a
 // proxy's local cluster, and the clusters of requested routes. A cluster is idle only if the others of its routes are defined.
@@ -70,6 +75,7 @@ func (t *Topics) Extend(files ...*eds.File) {
 		case i.kind == routesKind && t.requests[i.name], slices.ContainsFunc(i.names().Idle, isTopic):
 			t.Add(i.clusters()...)
 		case i.kind == clusterKind && (isTopic(i.name) || isTopic(i.service) || slices.ContainsFunc(i.clusters(), isTopic)):
+			t.lacksClusters = t.lacksClusters && i.service == ""
 			t.Add(i.name, i.service)
 			t.Add(i.clusters()...)
 		}
