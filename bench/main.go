@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 type options struct {
@@ -165,7 +166,7 @@ func rows(o options, p programs, in inputs) []row {
 	validate := func(path string) command { return command{p.edsctl, "validate", "--color", "never", path} }
 	// Each run starts from a fresh copy, because a second shift would find nothing to change.
 	shift := func(flags ...string) command {
-		return append(command{"sh", "-c", editCopyScript, p.edsctl, in.yaml, filepath.Join(o.dir, "shifted.yaml"), "shift", "zone=zone-7", "2%"}, flags...)
+		return append(command{"sh", "-c", editCopyScript, p.edsctl, in.yaml, in.shifted, "shift", "zone=zone-7", "2%"}, flags...)
 	}
 	return []row{
 		{name: "100,000 endpoints in YAML, against yaml/v4's Node", edsctl: validate(in.yaml), baseline: command{p.baseline, "yaml", in.yaml}, bar: 0.6, memoryBar: 1.6},
@@ -212,23 +213,40 @@ func (r row) print(w io.Writer, suffix string, a, b float64, unit string, bar fl
 }
 
 // inputs are the paths of what is measured.
-type inputs struct{ yaml, json, bootstrap, files, edited string }
+type inputs struct{ yaml, json, bootstrap, files, edited, shifted string }
 
 func inputsIn(ctx context.Context, generate, dir string) (inputs, error) {
 	in := inputs{
-		yaml: filepath.Join(dir, "large.yaml"), json: filepath.Join(dir, "large.json"),
-		bootstrap: filepath.Join(dir, "bootstrap.yaml"), files: filepath.Join(dir, "files"),
-		edited: filepath.Join(dir, "edited.yaml"), // a copy of yaml: each run of edit writes it
+		yaml: apart(dir, "large.yaml"), json: apart(dir, "large.json"), bootstrap: apart(dir, "bootstrap.yaml"), files: filepath.Join(dir, "files"),
+		edited:  apart(dir, "edited.yaml"), // a copy of yaml: each run of edit writes it
+		shifted: apart(dir, "shifted.yaml"),
 	}
 	if _, err := (command{generate, dir}).run(ctx); err != nil {
 		return in, err
 	}
+
+	for _, path := range []string{in.yaml, in.json, in.bootstrap, in.edited, in.shifted} {
+		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+			return in, err
+		}
+	}
+	for _, path := range []string{in.yaml, in.json, in.bootstrap} {
+		if err := os.Rename(filepath.Join(dir, filepath.Base(path)), path); err != nil {
+			return in, err
+		}
+	}
+
 	for _, n := range []int{2000, 20000} {
 		if err := writeDeployment(filepath.Join(dir, fmt.Sprint("deployment-", n)), n); err != nil {
 			return in, err
 		}
 	}
 	return in, copyFile(in.edited, in.yaml, 0o600)
+}
+
+// apart gives a large input a directory of its own, because edsctl searches the files beside and above each input.
+func apart(dir, name string) string {
+	return filepath.Join(dir, strings.ReplaceAll(name, ".", "-"), name)
 }
 
 func copyFile(to, from string, mode os.FileMode) error {
