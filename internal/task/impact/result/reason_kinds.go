@@ -100,7 +100,7 @@ const (
 	ReasonRegex = "regex-too-large"
 	// REVIEW: a chart, its values or a kustomization changed. Pass `--render` so that the gate can see the effect.
 	//
-	// REVIEW with `--base`: you change or remove the `render` command of an environment, and the old one fails on the new files.
+	// FAIL with `--base`: you change or remove the `render` command of an environment, and the old one fails on the new files.
 	ReasonUnrendered = "unrendered"
 	// REVIEW: a configuration or rendering changed, and one of its versions cannot be parsed.
 	ReasonUnparsed = "unparsed"
