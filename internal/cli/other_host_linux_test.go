@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -86,40 +87,53 @@ func TestWhatAnotherHostGetsOfAProxysMetadata(t *testing.T) {
 	}
 
 	socket, seen := listenOnOtherHost(t), new(traffic)
-	rpc := grpc.NewServer(seen.ofMessages())
+	rpc := grpc.NewServer(seen.ofMessages(), grpc.WaitForHandlers(true))
 	discoveryv3.RegisterAggregatedDiscoveryServiceServer(rpc, server.NewServer(t.Context(), snapshotsFor(t, "edge-7"), nil))
 	go func() { _ = rpc.Serve(socket) }() // Stop ends it
 	t.Cleanup(rpc.Stop)
 
+	// A request can arrive after its command has ended, so each run has values of its own, with its number in place of the #.
 	const (
 		elsewhere = "xds.example:18000"
-		known     = `"role": "known-1", "zone": "place-1"`
-		unknown   = known + `, "pw": "short-1", "pin": 424242`
+		known     = `"role": "known-#", "zone": "place-#"`
+		unknown   = known + `, "pw": "short-#", "pin": 4242#`
 	)
+	type expectation struct {
+		what, value string
+		isSent      bool
+	}
+	var expected []expectation
+	run := 10
 	far := socket.Addr().String()
-	values := map[string]string{"known": "known-1", "place": "place-1", "short": "short-1", "pin": "424242", "token": "secret-1"}
+	values := map[string]string{"known": "known-#", "place": "place-#", "short": "short-#", "pin": "4242#", "token": "secret-#"}
 	for name, c := range map[string]struct{ metadata, own, flags, sent, says string }{
-		"known keys":         {metadata: known + `, "auth_token": "secret-1"`, own: elsewhere, sent: "known place"},
+		"known keys":         {metadata: known + `, "auth_token": "secret-#"`, own: elsewhere, sent: "known place"},
 		"unknown keys":       {metadata: unknown, own: elsewhere, says: `"pin", "pw" may be secret.* add --authority ` + elsewhere},
 		"its own server":     {metadata: unknown, own: far, sent: "known place short pin"},
 		"a declared forward": {metadata: unknown, own: elsewhere, flags: "--authority=" + elsewhere, sent: "known place short pin"},
 		"an Istio node":      {metadata: unknown + `, "ISTIO_VERSION": "1.31.0"`, own: elsewhere, sent: "known place", says: `without its metadata "pin", "pw"`},
 	} {
 		for _, command := range []string{"diff DUMP SERVER", "validate PROXY SERVER", "why DUMP SERVER", "status PROXY --against SERVER"} {
-			node := envoyNode("edge-7", envoyapi.NewestEnvoy, c.metadata)
+			run++
+			numbered := strings.NewReplacer("#", strconv.Itoa(run)).Replace
+			node := envoyNode("edge-7", envoyapi.NewestEnvoy, numbered(c.metadata))
 			proxy, dump := envoyWithBootstrap(t, bootstrapAt(node, c.own, "192.0.2.1:80"), node)
 			line := strings.NewReplacer("PROXY", "admin://"+proxy, "DUMP", dump, "SERVER", "xds://"+far).Replace(command + " --plaintext " + c.flags)
 
-			earlier := len(seen.text())
 			stdout, stderr, code := runMain(t, strings.Fields(line)...)
 			for word, value := range values {
-				if wasSent := strings.Contains(seen.text()[earlier:], value); wasSent != strings.Contains(c.sent, word) {
-					t.Errorf("%s, %s: the value %q was sent: %v", name, command, word, wasSent)
-				}
+				expected = append(expected, expectation{name + ", " + command, numbered(value), strings.Contains(c.sent, word)})
 			}
 			if (code == exit.Usage) != (c.sent == "") || code > exit.Usage || !matchesUnwrapped(c.says, stdout+stderr) {
 				t.Errorf("%s, %s: exit code %d, want %q in:\n%s%s", name, command, code, c.says, stdout, stderr)
 			}
+		}
+	}
+
+	rpc.Stop()
+	for _, e := range expected {
+		if wasSent := strings.Contains(seen.text(), e.value); wasSent != e.isSent {
+			t.Errorf("%s: the value %q was sent: %v", e.what, e.value, wasSent)
 		}
 	}
 }
