@@ -38,7 +38,7 @@ type builds struct {
 	isBuilt   map[string]bool
 	isKeyOnly map[string]bool // see isKey
 	setAside  []*input.File   // the inputs that are whole keys, which a bootstrap outside the builds may still load
-	isOpen    map[string]bool // the keys of the deployed proxies that ask a server
+	isOpen    map[string]bool // the keys, other than hosts, of the proxies that need more than their builds have
 }
 
 // BuiltProxy is one proxy of a Kustomize build, or the Envoy configuration that a build has without a bootstrap.
@@ -268,37 +268,6 @@ func (g *keyGroup) mayUse(baseNames map[string]bool) bool {
 	return false
 }
 
-// markBuilt finds the files that have no use outside their builds. A whole file that is deployed without a bootstrap may be served
-// to any proxy.
-func (b *builds) markBuilt() {
-	b.isKeyOnly, b.isOpen = map[string]bool{}, map[string]bool{}
-	mayBeServed := map[string]bool{}
-	for _, p := range b.proxies {
-		asksServer := slices.ContainsFunc(p.keys, func(key *builtKey) bool { return key.asksServer })
-		for _, key := range p.keys {
-			b.isOpen[key.File] = b.isOpen[key.File] || p.IsDeployed && asksServer && !key.isHosts
-			mayBeServed[key.File] = mayBeServed[key.File] || p.IsDeployed && !p.hasBootstrap
-			b.isKeyOnly[key.File] = (b.isKeyOnly[key.File] || key.isConfiguration) && !mayBeServed[key.File]
-		}
-	}
-
-	for _, g := range b.selected() {
-		for _, name := range g.loaded.inputs {
-			b.isBuilt[name] = !mayBeServed[b.w.scope.RealPath(name)]
-		}
-	}
-}
-
-// isKey reports whether any file of the project has no partners but those that its builds give it.
-func (b *builds) isKey(name string) bool {
-	return len(b.isKeyOnly) > 0 && b.isKeyOnly[b.w.scope.RealPath(name)]
-}
-
-// isClosed reports whether a file is a key that cannot be a partner of the files outside its builds either. b may be nil.
-func (b *builds) isClosed(name string) bool {
-	return b != nil && b.isKey(name) && !b.isOpen[b.w.scope.RealPath(name)]
-}
-
 // selected returns the keys of the selected proxies, each once.
 func (b *builds) selected() (groups []*keyGroup) {
 	for _, p := range b.proxies {
@@ -307,17 +276,6 @@ func (b *builds) selected() (groups []*keyGroup) {
 		}
 	}
 	return grouping.Distinct(groups)
-}
-
-// IsRedundant reports whether the files are all in one directory and linked with the other inputs, so that the build shows nothing more.
-func (g *keyGroup) IsRedundant() bool {
-	if g.hasBootstrap || g.loaded == nil {
-		return false
-	}
-	isApart := func(key *builtKey) bool {
-		return key.isConfiguration && (g.builds.isBuilt[key.file] || path.Dir(key.file) != path.Dir(g.keys[0].file))
-	}
-	return !slices.ContainsFunc(g.keys, isApart)
 }
 
 // builtKey is a key with what its text shows at a glance. It has no nodes, so that goroutines can share it.

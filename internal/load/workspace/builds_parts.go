@@ -71,6 +71,11 @@ func (b *builds) withoutKeys(ctx context.Context, in *input.File) *File {
 	return f
 }
 
+// withKeys leaves out the results of withoutKeys.
+func withKeys(files []*File) []*File {
+	return grouping.Where(files, func(f *File) bool { return f.SkipReason != SkippedBuilt })
+}
+
 // SkippedBuilt is the SkipReason of a manifest or patch whose keys are read with their builds.
 const SkippedBuilt = "its keys are read with their kustomization"
 
@@ -92,17 +97,19 @@ func (b *builds) deployed() (files []*File) {
 	return files
 }
 
-// partsInUse leaves out the parts that are not deployed, unless they have an input that no deployed one has.
+// partsInUse leaves out the parts that are not deployed, unless the user has named a file that no deployed one has, or none is.
 func (b *builds) partsInUse() []*part {
 	isDeployed := map[string]bool{}
 	for _, p := range b.parts() {
-		for _, name := range p.group.loaded.inputs {
-			isDeployed[name] = isDeployed[name] || p.group.IsDeployed
+		if p.group.IsDeployed {
+			maps.Copy(isDeployed, grouping.Set(p.group.loaded.inputs, func(name string) string { return name }))
 		}
 	}
-	return slices.DeleteFunc(b.parts(), func(p *part) bool {
-		return !p.group.IsDeployed && !slices.ContainsFunc(p.group.loaded.inputs, func(name string) bool { return !isDeployed[name] })
-	})
+
+	isWanted := func(name string) bool {
+		return len(isDeployed) == 0 || !isDeployed[name] && b.inputs[b.w.scope.RealPath(name)].Named
+	}
+	return grouping.Where(b.parts(), func(p *part) bool { return p.group.IsDeployed || slices.ContainsFunc(p.group.loaded.inputs, isWanted) })
 }
 
 // withBuilds adds the selected proxies of builds to the inventory of the other parts.
@@ -131,6 +138,14 @@ func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
 	all := join(added...)
 	all.Built, all.otherInputs = b.proxies, rest
 	return all, errors.Join(errs...)
+}
+
+// SelectedKeys returns the names of the files in Unnamed that the paths select as keys of a build.
+func (inv *Inventory) SelectedKeys() map[string]bool {
+	if inv.builds == nil {
+		return nil
+	}
+	return inv.builds.selectedKeys()
 }
 
 // OtherInputs returns the inventory without the proxies of Built.

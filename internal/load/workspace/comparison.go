@@ -52,7 +52,7 @@ func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (in
 	isRevision := sides[1].config.Change != nil
 	var others [2][]*File
 	if isRevision {
-		others = [2][]*File{loads[1].subjects(), loads[0].subjects()}
+		others = [2][]*File{loads[1].seekers(), loads[0].seekers()}
 		sides[1].earlier = sides[0].derive()
 	}
 	if sides[0].config.Place.Of != "" {
@@ -61,7 +61,7 @@ func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (in
 	if !isRevision || sides[1].config.ClusterFile == "" { // the revision may lack that file
 		eachSide(func(i int) { loads[i].seek(ctx, others[i]...) })
 	}
-	if isRevision && loads[0].search != nil {
+	if isRevision && loads[0].search != nil && loads[1].search != nil {
 		decoded := grouping.Set(slices.Concat(loads[0].search.decoded, loads[1].search.decoded), func(t *text) string { return t.name })
 		eachSide(func(i int) { loads[i].search.include(ctx, decoded) })
 	}

@@ -36,6 +36,9 @@ func (w *Workspace) link(inputs, neighbours []*File, s *search, earlier *plan.Re
 	if w.config.Change == nil {
 		settings.Inputs.Unselected = unselectedAmong(inputs, neighbours)
 	}
+	if s != nil {
+		settings.Inputs.ReportedElsewhere = s.selectedKeys
+	}
 
 	planned := planFor(all, settings)
 	w.recordMembers(planned.Members)
@@ -97,7 +100,7 @@ func markRoots(files []*File) {
 // unselectedAmong returns the names of the files that only neighbours lead to.
 func unselectedAmong(inputs, neighbours []*File) map[string]bool {
 	unselected := grouping.Set(withFollowed(neighbours), func(name string) string { return name })
-	for _, name := range withFollowed(inputs) {
+	for _, name := range withFollowed(withKeys(inputs)) {
 		delete(unselected, name)
 	}
 	return unselected

@@ -18,11 +18,12 @@ type part struct {
 	rendering string    // the name of that input
 	group     *keyGroup // or one proxy of a Kustomize build
 	files     []*File
-	builds    *builds      // only the first has it
-	notes     diag.Notes   // about the proxies that were left out
-	mesh      Mesh         // of all parts; only the first has it
-	leftOut   leftOutFiles // likewise
-	variants  diag.Notes   // likewise
+	builds    *builds         // only the first has it
+	notes     diag.Notes      // about the proxies that were left out
+	mesh      Mesh            // of all parts; only the first has it
+	leftOut   leftOutFiles    // likewise
+	variants  diag.Notes      // likewise
+	linked    *deployment.Set // likewise; it includes the neighbours
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
@@ -64,6 +65,7 @@ func (w *Workspace) startLoading(ctx context.Context, args []string, use purpose
 func (l *partsLoading) finish(ctx context.Context) ([]*part, error) {
 	direct := l.parts[0]
 	direct.files, direct.leftOut, direct.variants = l.inputs, l.leftOut(), l.variantNotes(l.inputs, l.neighbours)
+	direct.linked = l.planned.Set
 	l.checkNames(l.inputs, l.neighbours)
 	for _, p := range l.parts[1:] {
 		l.Link(p.files)

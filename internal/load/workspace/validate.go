@@ -124,6 +124,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		f.addMeshFindings(&reports[i], problems)
 	}
 
+	w.addOutsideAsides(files, reports, filter, parts[0])
 	parts[0].builds.judge(ctx, files, reports)
 	unmatched, err := w.addAssertionFindings(files, reports)
 	errs = append(errs, err)

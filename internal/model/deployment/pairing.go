@@ -152,13 +152,13 @@ func (s *Set) addAsides() {
 
 // addAside gives a use to the first selected file among those of its hosts, its cluster and its routes.
 func (s *Set) addAside(planned Use, isDoubtful bool) {
-	isUnselected := s.inputs.Unselected
+	isSelected := func(file string) bool { return !s.inputs.Unselected[file] || s.inputs.ReportedElsewhere[file] }
 	files := []string{planned.Hosts.File, planned.Cluster.Cluster.File}
-	if isUnselected[files[0]] && isUnselected[files[1]] {
-		planned.Routes = slices.DeleteFunc(slices.Clone(planned.Routes), func(reach Reach) bool { return isUnselected[reach.File] })
+	if !slices.ContainsFunc(files, isSelected) {
+		planned.Routes = grouping.Where(planned.Routes, func(reach Reach) bool { return isSelected(reach.File) })
 		files = grouping.Map(planned.Routes, func(reach Reach) string { return reach.File })
 	}
-	i := slices.IndexFunc(files, func(file string) bool { return !isUnselected[file] })
+	i := slices.IndexFunc(files, isSelected)
 	if i < 0 {
 		return
 	}
