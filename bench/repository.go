@@ -26,8 +26,8 @@ func repositoryRows(ctx context.Context, o options, p programs) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	whole := filepath.Join(o.dir, "repository")
-	alone := filepath.Join(o.dir, "repository-envoy")
+	whole := filepath.Join(o.dir, "mixed-repository")
+	alone := filepath.Join(o.dir, "mixed-repository-envoy")
 	for dir, others := range map[string]map[string]string{whole: otherProgramsFiles(1000), alone: nil} {
 		site := testsite.Site{Clusters: 20, Hosts: 200}
 		if err := errors.Join(os.RemoveAll(dir), site.Write(filepath.Join(dir, "proxy")), commitTree(ctx, dir, others)); err != nil {
