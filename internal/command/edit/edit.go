@@ -17,6 +17,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/hostlist"
 )
 
@@ -208,7 +210,12 @@ func runEdit(cmd *cobra.Command, env *console.Process, o *editOptions, args []st
 // newEditRequest finds the files at the paths, and reads those that describe the client.
 func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, paths []string) (*editing.Request, error) {
 	set := o.OpenFiles(cmd, env)
-	ws, err := set.OpenWorkspace()
+	c, err := set.WorkspaceConfig()
+	if err != nil {
+		return nil, err
+	}
+	c.Shared = document.NewShared() // the search for a file's neighbours parses it too
+	ws, err := workspace.Open(cmd.Context(), c)
 	if err != nil {
 		return nil, err
 	}

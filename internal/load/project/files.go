@@ -56,7 +56,11 @@ func (p *Projects) Around(ctx context.Context, arguments []Argument, walked []st
 		if slices.ContainsFunc(same, isNamedApart) {
 			p.addBeside(&files, path.Dir(same[0].Name))
 		}
-		p.addAbove(&files, same[0].Name, isListed, members)
+		dirs := p.DirectoriesAbove(same[0].Name)
+		if !slices.ContainsFunc(same, func(a Argument) bool { return a.IsNamed }) { // the caller has the files that were walked
+			dirs = dirs[slices.IndexFunc(dirs, func(dir string) bool { return isWalked[p.scope.Abs(dir)] })+1:]
+		}
+		p.addAbove(&files, dirs, isListed, members)
 	}
 
 	files.Names = grouping.Distinct(files.Names)
@@ -97,9 +101,7 @@ func (p *Projects) addProject(ctx context.Context, files *Files, root string, is
 		return
 	}
 
-	remaining := MaxEntries
-	names := p.walk(p.spell(root), &remaining)
-	if remaining >= 0 {
+	if names, isComplete := p.walkProject(root); isComplete {
 		files.Names = append(files.Names, names...)
 		return
 	}
@@ -116,6 +118,16 @@ func (p *Projects) listWorkTree(ctx context.Context, root string) ([]string, err
 		return grouping.Map(paths, p.spell), err
 	}))
 	return list.(func() ([]string, error))()
+}
+
+// walkProject walks only once.
+func (p *Projects) walkProject(root string) (names []string, isComplete bool) {
+	walk, _ := p.walked.LoadOrStore(root, sync.OnceValues(func() ([]string, bool) {
+		remaining := MaxEntries
+		names := p.walk(p.spell(root), &remaining)
+		return names, remaining >= 0
+	}))
+	return walk.(func() ([]string, bool))()
 }
 
 // walk returns the visible files below a directory, without those of other work trees. It stops when nothing remains of its budget.
@@ -155,9 +167,9 @@ func (p *Projects) addBeside(files *Files, dir string) {
 	}
 }
 
-func (p *Projects) addAbove(files *Files, name string, isListed, members map[string]bool) {
+func (p *Projects) addAbove(files *Files, dirs []string, isListed, members map[string]bool) {
 	isMember := func(name string) bool { return members[p.spell(p.scope.Abs(name))] }
-	for _, dir := range p.DirectoriesAbove(name) {
+	for _, dir := range dirs {
 		if key := "above " + dir; !isListed[key] {
 			isListed[key] = true
 			files.Names = append(files.Names, slices.DeleteFunc(p.filesIn(dir), isMember)...)

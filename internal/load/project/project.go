@@ -31,6 +31,7 @@ type Projects struct {
 
 	hasTooManyFiles sync.Map // by root; see MaxEntries
 	listed          sync.Map // by root: a function that returns the files which git lists
+	walked          sync.Map // likewise, for walkProject
 }
 
 // New returns the projects under some options.

@@ -32,6 +32,8 @@ func (w *Workspace) AroundAmong(ctx context.Context, names, args []string, input
 	}
 
 	b := w.findBuilds(ctx, args, grouping.Map(names, func(name string) *input.File { return &input.File{Name: name, Named: true} }))
+	b.serve(ctx, nil)
+	b.selectProxies(ctx)
 	around := w.aroundOutside(ctx, names, inputs, b)
 	around.Files = append(around.Files, b.deployed()...)
 	return around

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -55,17 +54,12 @@ func envoyRefuses(r *validate.Resource) bool {
 // WithoutEDSFile returns the clusters whose EDS file was not found, and for which no input has another assignment.
 func (inv *Inventory) WithoutEDSFile() (clusters []*eds.Resource) {
 	isMissingFile := func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }
-	definitionOf := func(r *eds.Resource) [2]string { return [2]string{r.Cluster.File, r.ClusterName()} }
-	outside := grouping.Where(inv.OtherInputs().Assignments, func(a Assignment) bool { return a.Cluster != nil })
-	hasHostsOutside := grouping.Set(outside, func(a Assignment) [2]string { return definitionOf(a.Resource) })
-
 	for _, f := range inv.Files {
 		if f.Referenced {
 			continue
 		}
 		for _, r := range f.Used() {
-			lacksFile := r.Cluster != nil && !canBeSimulated(r) && slices.ContainsFunc(r.Problems, isMissingFile)
-			if lacksFile && (f.group == nil || !hasHostsOutside[definitionOf(r)]) {
+			if r.Cluster != nil && !canBeSimulated(r) && slices.ContainsFunc(r.Problems, isMissingFile) {
 				clusters = append(clusters, r)
 			}
 			isUnnamed := f.selection != nil && f.selection.outside[r.File]

@@ -3,6 +3,7 @@ package workspace
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -14,6 +15,8 @@ import (
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/load/project"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -25,6 +28,7 @@ import (
 type builds struct {
 	w       *Workspace
 	inputs  map[string]*input.File // by real path
+	listed  []*input.File          // the same, in their order
 	named   map[string]bool        // the real paths of the arguments, and of the builds that are declared
 	all     []*kustomize.Build
 	proxies []*BuiltProxy
@@ -35,10 +39,17 @@ type builds struct {
 	reader  *kustomize.Reader
 	groups  map[string]*keyGroup // by signature
 	// isBuilt has the names of the inputs that are read only with their builds.
-	isBuilt   map[string]bool
-	isKeyOnly map[string]bool // see isKey
-	setAside  []*input.File   // the inputs that are whole keys, which a bootstrap outside the builds may still load
-	isOpen    map[string]bool // the keys, other than hosts, of the proxies that need more than their builds have
+	isBuilt     map[string]bool
+	isKeyOnly   map[string]bool // see isKey
+	setAside    []*input.File   // the inputs that are whole keys, which a bootstrap outside the builds may still load
+	isOpen      map[string]bool // the bootstraps that ask a server, and are all that their builds have
+	mayBeServed map[string]bool // the keys that are also planned with the rest of the project
+
+	// serve sets these.
+	projects    *project.Projects
+	record      *plan.Record
+	isExclusive map[string]bool // see plan.Serving; by real path
+	waiting     []*File         // the keys of the proxies that get no hosts of their own for some cluster
 }
 
 // BuiltProxy is one proxy of a Kustomize build, or the Envoy configuration that a build has without a bootstrap.
@@ -67,6 +78,7 @@ type keyGroup struct {
 	containers                   []*kustomize.Container       // those of the first build that mount the bootstrap
 	removed                      map[string]bool              // the names of keys that an overlay has removed
 	hasBootstrap, startsDirectly bool
+	served                       *servedFiles // nil if keys has none
 
 	dirs []string // of the builds that no other includes, or else of all
 	// IsDeployed is unset if only builds that others include have the keys, and the user has named none of them.
@@ -76,26 +88,25 @@ type keyGroup struct {
 	loaded  *loadedGroup
 }
 
-// findBuilds evaluates the kustomizations of the project, and loads the proxies that use any of the inputs.
+// findBuilds evaluates the kustomizations of the project. Call serve and selectProxies next.
 func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*input.File) *builds {
 	b := &builds{w: w, inputs: map[string]*input.File{}, maps: map[*kustomize.Object]*builtMap{}, keys: map[keyPlace]*builtKey{}, groups: map[string]*keyGroup{}, isBuilt: map[string]bool{}, inline: map[string][]*builtKey{}}
 	inputs = slices.DeleteFunc(slices.Clone(inputs), func(in *input.File) bool { return !w.isFileInput(in.Name) })
 
 	b.reader = kustomize.NewReader(kustomize.Options{Tree: w.config.Input.Tree, Checkout: w.checkoutOfBuild, MaxBytes: w.config.Input.MaxBytes})
-	b.all = b.reader.Builds(w.kustomizationsAround(ctx, b.reader, grouping.Map(inputs, func(in *input.File) string { return in.Name })))
+	b.all = b.reader.Builds(w.kustomizationsAround(ctx, b.reader, args, inputs))
 	b.all = slices.DeleteFunc(b.all, func(build *kustomize.Build) bool { return w.Uses(build.File) })
 	if len(b.all) == 0 {
 		return b
 	}
 
-	b.named = grouping.Set(append(b.declared(), args...), w.scope.RealPath)
+	b.listed, b.named = inputs, grouping.Set(append(b.declared(), args...), w.scope.RealPath)
 	for _, in := range slices.Backward(inputs) {
 		b.inputs[w.scope.RealPath(in.Name)] = in
 	}
 	for _, build := range b.all {
 		b.addProxies(build)
 	}
-	b.selectProxies(ctx)
 	return b
 }
 
@@ -171,9 +182,12 @@ func (b *builds) addProxy(build *kustomize.Build, maps []*builtMap) {
 			p.unapplied = append(p.unapplied, m.Unapplied()...)
 		}
 	}
+	p.IsIncluded = !b.isDeployed(build)
+}
 
-	isDeployed := b.isDeployed(build)
-	p.IsIncluded = !isDeployed
+// addToGroup tells the keys of a proxy that its build has them.
+func (b *builds) addToGroup(p *BuiltProxy) {
+	g, isDeployed := p.keyGroup, !p.IsIncluded
 	if isDeployed && !g.IsDeployed {
 		g.IsDeployed, g.dirs = true, nil
 	}
@@ -230,8 +244,14 @@ func (b *builds) newGroup(build *kustomize.Build, maps []*builtMap) *keyGroup {
 
 // selectProxies loads the proxies that may use an input, and selects those that do.
 func (b *builds) selectProxies(ctx context.Context) {
-	// Clusters from a flag, or the other side of a comparison, take the place of those that a file has in its builds.
-	needsKustomization := b.w.config.ClusterFile != "" || b.w.config.Compared && b.w.config.Change == nil
+	if len(b.proxies) == 0 {
+		return
+	}
+	for _, p := range b.proxies {
+		b.addToGroup(p)
+	}
+
+	needsKustomization := !b.w.usesBuilds()
 	baseNames := map[string]bool{}
 	for file := range b.inputs {
 		baseNames[filepath.Base(file)] = true
@@ -257,7 +277,7 @@ func (b *builds) selectProxies(ctx context.Context) {
 
 // mayUse reports whether an input is a key, or has the name of a file that a key refers to.
 func (g *keyGroup) mayUse(baseNames map[string]bool) bool {
-	for _, keys := range g.byName {
+	for _, keys := range append(slices.Collect(maps.Values(g.byName)), g.keys) {
 		for _, key := range keys {
 			refersToInput := slices.ContainsFunc(key.references, func(file string) bool { return baseNames[path.Base(file)] && g.byName[path.Base(file)] == nil })
 			if g.builds.inputs[key.File] != nil || refersToInput {
@@ -289,7 +309,7 @@ type builtKey struct {
 	digest     uint64
 
 	isConfiguration, isBootstrap bool
-	isHosts, asksServer          bool
+	asksServer                   bool
 	references                   []string // the paths in it
 }
 
@@ -323,7 +343,6 @@ func (b *builds) keyOf(key *kustomize.Key) *builtKey {
 
 	k.isConfiguration = MentionsEnvoy(text) || skim.ContainsAny(text, "cluster_name", "clusterName")
 	k.isBootstrap = skim.HasBootstrap(text)
-	k.isHosts = holdsOnlyAssignments(text)
 	k.asksServer = k.isConfiguration && serverKey().Match(text)
 	if skim.MayReference(k.Name, text) {
 		for _, match := range referencedKey().FindAllSubmatch(text, -1) {

@@ -9,22 +9,44 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/project"
+	"github.com/edsctl/edsctl/internal/read/input"
 )
 
-// kustomizationsAround returns the files of the project's kustomizations, and of those among the inputs.
-func (w *Workspace) kustomizationsAround(ctx context.Context, reader *kustomize.Reader, inputs []string) (names []string) {
-	names = slices.DeleteFunc(slices.Clone(inputs), func(name string) bool { return !kustomize.IsFile(name) })
-	if len(names) == 0 && w.config.Change == nil && !w.isBelowKustomization(reader, inputs) {
+// kustomizationsAround returns the files of the project's kustomizations, and of those among the inputs. The inputs that are not
+// named are all the files in the directories among args.
+func (w *Workspace) kustomizationsAround(ctx context.Context, reader *kustomize.Reader, args []string, inputs []*input.File) []string {
+	names := grouping.Where(grouping.Map(inputs, func(in *input.File) string { return in.Name }), kustomize.IsFile)
+	starts := outermost(args, inputs)
+	if len(names) > 0 || w.config.Change != nil || w.isBelowKustomization(reader, starts) {
+		starts = append(starts, "any") // an overlay may lie in the current project
+	} else if !w.mayBeServed(inputs) {
 		return nil
 	}
 
-	arguments := grouping.Map(append(slices.Clone(inputs), "any"), func(name string) project.Argument { return project.Argument{Name: name} })
-	for _, file := range w.projects.Around(ctx, arguments, nil).Names {
+	var walked []string
+	if slices.ContainsFunc(inputs, func(in *input.File) bool { return !in.Named }) {
+		walked = args
+	}
+	arguments := grouping.Map(starts, func(name string) project.Argument { return project.Argument{Name: name} })
+	for _, file := range w.projects.Around(ctx, arguments, walked).Names {
 		if kustomize.IsFile(file) && !w.isInExcluded(file) {
 			names = append(names, w.scope.Abs(file))
 		}
 	}
 	return names
+}
+
+// outermost returns the names of some inputs. Those that were found in a directory among args become one name in it.
+func outermost(args []string, inputs []*input.File) []string {
+	isArgument := grouping.Set(args, path.Clean)
+	return grouping.Distinct(grouping.Map(inputs, func(in *input.File) string {
+		for name := in.Name; !in.Named && name != path.Dir(name); name = path.Dir(name) {
+			if isArgument[path.Dir(name)] {
+				return path.Join(path.Dir(name), "any")
+			}
+		}
+		return in.Name
+	}))
 }
 
 // isBelowKustomization spares most projects the list of their files. Kustomize loads only files at or below a kustomization.

@@ -63,7 +63,7 @@ func (b *builds) judge(ctx context.Context, files []*File, reports []validate.Re
 			case isHarm[placeOfFinding(finding)]:
 				continue
 			default:
-				finding.Severity = diag.Warning
+				finding.Severity, finding.FailsRequests = diag.Warning, false
 				finding.Hint = joinHints(finding.Hint, "every overlay of "+phrase.List(g.dirs, phrase.Few)+" changes its keys; if it is deployed too, name that directory")
 			}
 			report.Findings = append(report.Findings, finding)

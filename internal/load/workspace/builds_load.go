@@ -76,7 +76,7 @@ func (g *keyGroup) load(ctx context.Context) *loadedGroup {
 		oneCircle[f.Name] = 0
 	}
 	s.w.chooseClients(files, nil, oneCircle)
-	Link(files)
+	g.link(files)
 	s.w.checkNames(files, nil)
 
 	isRead := func(f *File) bool { return !f.Skipped || f.Referenced || len(f.Configs) > 0 }

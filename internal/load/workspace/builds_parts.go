@@ -71,11 +71,6 @@ func (b *builds) withoutKeys(ctx context.Context, in *input.File) *File {
 	return f
 }
 
-// withKeys leaves out the results of withoutKeys.
-func withKeys(files []*File) []*File {
-	return grouping.Where(files, func(f *File) bool { return f.SkipReason != SkippedBuilt })
-}
-
 // SkippedBuilt is the SkipReason of a manifest or patch whose keys are read with their builds.
 const SkippedBuilt = "its keys are read with their kustomization"
 
@@ -140,14 +135,6 @@ func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
 	return all, errors.Join(errs...)
 }
 
-// SelectedKeys returns the names of the files in Unnamed that the paths select as keys of a build.
-func (inv *Inventory) SelectedKeys() map[string]bool {
-	if inv.builds == nil {
-		return nil
-	}
-	return inv.builds.selectedKeys()
-}
-
 // OtherInputs returns the inventory without the proxies of Built.
 func (inv *Inventory) OtherInputs() *Inventory { return cmp.Or(inv.otherInputs, inv) }
 
@@ -186,7 +173,7 @@ func join(inventories ...*Inventory) *Inventory {
 // selects reports whether the findings and assignments of a file are reported.
 func (g *keyGroup) selects(name string) bool {
 	isInput := g.builds.inputs[g.builds.w.scope.RealPath(name)] != nil
-	return isInput || g.isWhole && !g.builds.w.isInExcluded(name)
+	return isInput || g.isWhole && !g.served.has(name) && !g.builds.w.isInExcluded(name)
 }
 
 func (g *keyGroup) inventory() (*Inventory, error) {

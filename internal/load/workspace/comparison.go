@@ -41,18 +41,21 @@ func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (in
 
 	shared := document.NewShared()
 	for _, w := range sides {
-		w.shared = shared
+		w.config.Shared = shared
 		clear(w.loaders) // those that have read the cluster file share nothing
 	}
 
 	var loads [2]*partsLoading
 	eachSide(func(i int) { loads[i] = sides[i].startLoading(ctx, args[i], forTraffic) })
+	loads[0].builds.serve(ctx, nil)
+	loads[1].builds.serve(ctx, loads[0].builds)
+	eachSide(func(i int) { loads[i].read(ctx) })
 
 	// A revision's neighbours are compared, so both sides need the same ones, even for a file that only one of them has.
 	isRevision := sides[1].config.Change != nil
 	var others [2][]*File
 	if isRevision {
-		others = [2][]*File{loads[1].seekers(), loads[0].seekers()}
+		others = [2][]*File{loads[1].subjects(), loads[0].subjects()}
 		sides[1].earlier = sides[0].derive()
 	}
 	if sides[0].config.Place.Of != "" {
@@ -116,15 +119,21 @@ func (l *loading) contextNotes(unnamed map[string]bool) diag.Notes {
 // settings exclude is paired on neither side, so that only the doubtful pairs differ, unless an environment of the revision lists it.
 func (c *Change) locators(w *Workspace, files []*File, s *search) (earlier, own func(string) plan.Place) {
 	earlier = w.locator(w.projects, files, s)
-	listed := earlier
-	if w.config.Input.Tree != c.Old {
-		listed = w.locator(project.New(w.scope, project.Options{Input: w.config.Input, Settings: c.Settings}), files, s)
-	}
+	listed := w.locator(w.ownProjects(), files, s)
 	return earlier, func(name string) plan.Place {
 		place := listed(name)
 		place.IsExcluded = c.Settings.Excluded(name) && len(earlier(name).Listings) == 0
 		return place
 	}
+}
+
+// ownProjects places files under the settings of their own side of a Change.
+func (w *Workspace) ownProjects() *project.Projects {
+	c := w.config.Change
+	if c == nil || c.Settings == w.config.Settings || w.config.Input.Tree == c.Old {
+		return w.projects
+	}
+	return project.New(w.scope, project.Options{Input: w.config.Input, Settings: c.Settings})
 }
 
 // isOutsidePaths reports whether f is a neighbour in a Change, and one of its files is read only for that reason.

@@ -16,9 +16,8 @@ var errOtherAssignment = errors.New("it holds the assignment of another cluster"
 // focus guides the references that a search follows. It omits the EDS files that do not matter, because a CDS file can lead to
 // thousands, and gives the user's files the user's names. A nil focus does neither. Only its queries may run concurrently.
 type focus struct {
-	tree   input.Tree
-	scope  *checkout.Scope
-	builds *builds // may be nil
+	tree  input.Tree
+	scope *checkout.Scope
 
 	baseNames   map[string]bool   // of the user's files, which spares all others the system calls
 	spelling    map[string]string // the names under which the user knows files, by entry
@@ -28,9 +27,9 @@ type focus struct {
 	wasAsked sync.Map        // those of them that a reference has led to
 }
 
-func newFocus(tree input.Tree, scope *checkout.Scope, b *builds) *focus {
+func newFocus(tree input.Tree, scope *checkout.Scope) *focus {
 	return &focus{
-		tree: tree, scope: scope, builds: b,
+		tree: tree, scope: scope,
 		baseNames: map[string]bool{}, spelling: map[string]string{}, directories: map[string]bool{}, omitted: map[string]bool{},
 	}
 }
@@ -105,16 +104,11 @@ func (f *focus) admit(names []string) (wasAsked bool) {
 	return wasAsked
 }
 
-// omits reports whether a reference from one file to another is not to be followed. Only a build knows which key another one means.
-func (f *focus) omits(from, name string) bool {
-	switch {
-	case f == nil:
+// omits reports whether a reference to a path is not to be followed.
+func (f *focus) omits(name string) bool {
+	if f == nil || !f.omitted[f.scope.Abs(name)] {
 		return false
-	case f.builds.isKey(from) && f.builds.isClosed(name):
-		return true
-	case f.omitted[f.scope.Abs(name)]:
-		f.wasAsked.Store(f.scope.Abs(name), true)
-		return true
 	}
-	return false
+	f.wasAsked.Store(f.scope.Abs(name), true)
+	return true
 }

@@ -14,9 +14,13 @@ import (
 
 // Link combines the saved pages of each proxy, and pairs the resources of parsed files that are all one environment.
 func Link(files []*File) {
+	linkWith(files, plan.Settings{Inputs: deployment.Inputs{Identify: new(checkout.Scope).Abs}})
+}
+
+func linkWith(files []*File, settings plan.Settings) {
 	markRoots(files)
 	tolerateEmptyLists(files)
-	applyLinks(files, planFor(files, plan.Settings{Inputs: deployment.Inputs{Identify: new(checkout.Scope).Abs}}))
+	applyLinks(files, planFor(files, settings))
 }
 
 // Link is the function Link for files of the project, whose places and settings decide what goes together. It reads no other file.
@@ -35,9 +39,6 @@ func (w *Workspace) link(inputs, neighbours []*File, s *search, earlier *plan.Re
 	settings.Inputs = deployment.Inputs{Identify: w.identify, InSettings: w.inSettings(inputs)}
 	if w.config.Change == nil {
 		settings.Inputs.Unselected = unselectedAmong(inputs, neighbours)
-	}
-	if s != nil {
-		settings.Inputs.ReportedElsewhere = s.selectedKeys
 	}
 
 	planned := planFor(all, settings)
@@ -68,16 +69,19 @@ func unreadableAmong(inputs []*File, s *search) []plan.Unreadable {
 	})
 }
 
-// planFor plans the files that no other one references.
 func planFor(files []*File, settings plan.Settings) *plan.Result {
-	var roots []*eds.File
+	settings.Inputs.Registries = registriesOf(files)
+	return plan.Link(rootsOf(files), settings)
+}
+
+// rootsOf returns the files that no other one references.
+func rootsOf(files []*File) (roots []*eds.File) {
 	for _, f := range files {
 		if !f.Referenced {
 			roots = append(roots, f.File)
 		}
 	}
-	settings.Inputs.Registries = registriesOf(files)
-	return plan.Link(roots, settings)
+	return roots
 }
 
 func applyLinks(files []*File, planned *plan.Result) {
@@ -100,7 +104,7 @@ func markRoots(files []*File) {
 // unselectedAmong returns the names of the files that only neighbours lead to.
 func unselectedAmong(inputs, neighbours []*File) map[string]bool {
 	unselected := grouping.Set(withFollowed(neighbours), func(name string) string { return name })
-	for _, name := range withFollowed(withKeys(inputs)) {
+	for _, name := range withFollowed(inputs) {
 		delete(unselected, name)
 	}
 	return unselected

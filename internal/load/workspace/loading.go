@@ -53,12 +53,9 @@ func (f *File) hasGivenCluster() bool {
 	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Cluster != nil && r.Cluster.FromFlag })
 }
 
-// seekers returns the files that need neighbours: the subjects, and the proxies that need more than their builds have.
-func (l *loading) seekers() []*File { return append(l.subjects(), l.builds.openFiles()...) }
-
-// seek decodes the neighbours of the seekers, and of those of another version of the inputs.
+// seek decodes the neighbours of the subjects, and of those of another version of the inputs.
 func (l *loading) seek(ctx context.Context, others ...*File) {
-	subjects := append(l.seekers(), others...)
+	subjects := append(l.subjects(), others...)
 	keys := grouping.Map(l.builds.setAside, func(in *input.File) string { return in.Name })
 	if len(subjects)+len(keys) == 0 {
 		return
@@ -69,7 +66,7 @@ func (l *loading) seek(ctx context.Context, others ...*File) {
 	if of := l.config.Place.Of; of != "" {
 		arguments = append(arguments, project.Argument{Name: of, IsNamed: true})
 	}
-	s := l.newSearch(ctx, arguments, append(withFollowed(withKeys(l.inputs)), keys...), l.args, l.builds)
+	s := l.newSearch(ctx, arguments, append(withFollowed(l.inputs), keys...), l.args, l.builds)
 	isForeign := grouping.Set(l.foreign, l.scope.Abs)
 	s.unread = slices.DeleteFunc(s.unread, func(t *text) bool { return isForeign[l.scope.Abs(t.name)] })
 	s.isForFindings = l.use == forFindings && !l.config.Compared
@@ -79,7 +76,7 @@ func (l *loading) seek(ctx context.Context, others ...*File) {
 		}
 	}
 
-	parts := slices.DeleteFunc(slices.Clone(subjects), func(f *File) bool { return f.group != nil || len(f.Bootstraps()) > 0 && len(f.Embedded) == 0 })
+	parts := slices.DeleteFunc(slices.Clone(subjects), func(f *File) bool { return len(f.Bootstraps()) > 0 && len(f.Embedded) == 0 })
 	s.seekLoaders(append(withFollowed(parts), keys...)...)
 	if of := l.config.Place.Of; of != "" {
 		s.seekLoaders(of)
@@ -88,7 +85,7 @@ func (l *loading) seek(ctx context.Context, others ...*File) {
 		s.seekPartners(subjects)
 	}
 	s.run(ctx)
-	l.search, s.selectedKeys = s, l.builds.selectedKeys()
+	l.search = s
 	l.addLoadedKeys(ctx, subjects)
 }
 

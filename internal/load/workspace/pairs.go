@@ -27,9 +27,9 @@ func (v *Validation) Pairs() (pairs []Pair) {
 		}
 	}
 
-	var links deployment.Links
+	var sets []*deployment.Set
 	for _, f := range slices.DeleteFunc(slices.Clone(v.linked), func(f *File) bool { return f.Referenced || f.hasStandIn }) {
-		links = f.Deployments.Links()
+		sets = append(sets, f.Deployments)
 		for _, r := range f.Resources {
 			if r.NamedBy != nil && r.Followed && readsPath(r) && !slices.ContainsFunc(r.NamedBy.Problems, isMissingEDSFile) {
 				add(r.NamedBy.File, r.File, "assignment", r.Name, deployment.Evidence{})
@@ -37,10 +37,16 @@ func (v *Validation) Pairs() (pairs []Pair) {
 		}
 	}
 
+	var links deployment.Links
+	for _, own := range grouping.Map(grouping.Distinct(sets), (*deployment.Set).Links) {
+		links.Requests = append(links.Requests, own.Requests...)
+		links.Uses = slices.Concat(links.Uses, own.Uses, own.Doubts)
+	}
+
 	for _, r := range links.Requests {
 		add(r.Listener.File, r.Routes.File, "routes", r.Routes.Message.(*routev3.RouteConfiguration).GetName(), r.Evidence)
 	}
-	for _, u := range slices.Concat(links.Uses, links.Doubts) {
+	for _, u := range links.Uses {
 		cluster := u.Cluster.Cluster.File
 		if u.Hosts != nil && (u.Origin != deployment.Doubtful || len(u.Routes) == 0) {
 			add(cluster, u.Hosts.File, "assignment", u.Hosts.Name, u.Evidence)

@@ -6,9 +6,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/plan"
+	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -18,18 +20,19 @@ type part struct {
 	rendering string    // the name of that input
 	group     *keyGroup // or one proxy of a Kustomize build
 	files     []*File
-	builds    *builds         // only the first has it
-	notes     diag.Notes      // about the proxies that were left out
-	mesh      Mesh            // of all parts; only the first has it
-	leftOut   leftOutFiles    // likewise
-	variants  diag.Notes      // likewise
-	linked    *deployment.Set // likewise; it includes the neighbours
+	builds    *builds      // only the first has it
+	notes     diag.Notes   // about the proxies that were left out
+	mesh      Mesh         // of all parts; only the first has it
+	leftOut   leftOutFiles // likewise
+	variants  diag.Notes   // likewise
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
 // and a file for each sidecar that Config.Istio asks for.
 func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) ([]*part, error) {
 	l := w.startLoading(ctx, args, use)
+	l.builds.serve(ctx, nil)
+	l.read(ctx)
 	l.seek(ctx)
 	l.link(ctx, nil)
 	return l.finish(ctx)
@@ -38,18 +41,24 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 // partsLoading is the loading of the first part, with the others.
 type partsLoading struct {
 	loading
+	found []*input.File
 	parts []*part
 	err   error
 }
 
-// startLoading reads the inputs.
+// startLoading finds the inputs and the builds.
 func (w *Workspace) startLoading(ctx context.Context, args []string, use purpose) *partsLoading {
-	inputs, err := w.findWithPages(ctx, args)
-	builds := w.findBuilds(ctx, args, inputs)
-	files := builds.readOthers(ctx, inputs)
+	found, err := w.findWithPages(ctx, args)
+	return &partsLoading{loading: loading{Workspace: w, args: args, use: use, builds: w.findBuilds(ctx, args, found)}, found: found, err: err}
+}
 
-	mesh := w.translate(ctx, files, args)
-	l := &partsLoading{loading: loading{Workspace: w, args: args, use: use, builds: builds}, parts: []*part{{builds: builds, mesh: mesh}}, err: err}
+// read reads the inputs, with their builds if they have any.
+func (l *partsLoading) read(ctx context.Context) {
+	l.builds.selectProxies(ctx)
+	files := l.builds.readOthers(ctx, l.found)
+
+	mesh := l.translate(ctx, files, l.args)
+	l.parts = []*part{{builds: l.builds, mesh: mesh}}
 	for _, f := range files {
 		if f.Rendering != nil {
 			l.parts = append(l.parts, &part{rendering: f.Name, files: []*File{f}})
@@ -58,15 +67,13 @@ func (w *Workspace) startLoading(ctx context.Context, args []string, use purpose
 		}
 	}
 	l.inputs = append(l.inputs, mesh.generatedFiles()...)
-	return l
 }
 
 // finish checks the names that found no partner, and links the other parts.
 func (l *partsLoading) finish(ctx context.Context) ([]*part, error) {
 	direct := l.parts[0]
 	direct.files, direct.leftOut, direct.variants = l.inputs, l.leftOut(), l.variantNotes(l.inputs, l.neighbours)
-	direct.linked = l.planned.Set
-	l.checkNames(l.inputs, l.neighbours)
+	l.checkNames(l.inputs, append(grouping.Distinct(l.builds.waiting), l.neighbours...))
 	for _, p := range l.parts[1:] {
 		l.Link(p.files)
 	}

@@ -34,7 +34,7 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	var passed []string
 	for place := range candidates {
 		candidate := w.focus.spell(place)
-		if w.focus.omits(from, candidate) {
+		if w.focus.omits(candidate) {
 			return candidate, nil, errOtherAssignment
 		}
 

@@ -25,12 +25,11 @@ import (
 type search struct {
 	*Workspace // which follows only the EDS files that matter
 
-	builds       *builds
-	selectedKeys map[string]bool // see builds.selectedKeys
-	topics       *plan.Topics
-	unread       []*text
-	mentions     []string // the names of the files whose loaders have not been looked for yet
-	links        []string // the symbolic links of the project
+	builds   *builds
+	topics   *plan.Topics
+	unread   []*text
+	mentions []string // the names of the files whose loaders have not been looked for yet
+	links    []string // the symbolic links of the project
 
 	decoded       []*text
 	found         []*File
@@ -55,7 +54,7 @@ type text struct {
 // b may be nil.
 func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument, known, walked []string, b *builds) *search {
 	s := &search{Workspace: w.derive(), topics: plan.NewTopics(), builds: b}
-	s.focus = newFocus(w.config.Input.Tree, w.scope, b)
+	s.focus = newFocus(w.config.Input.Tree, w.scope)
 	s.focus.addFiles(known...)
 	if w.config.Place.Of != "" {
 		s.focus.redirect(w.config.Place.Of, arguments[0].Name)

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/coverage"
@@ -124,7 +125,6 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		f.addMeshFindings(&reports[i], problems)
 	}
 
-	w.addOutsideAsides(files, reports, filter, parts[0])
 	parts[0].builds.judge(ctx, files, reports)
 	unmatched, err := w.addAssertionFindings(files, reports)
 	errs = append(errs, err)
@@ -136,7 +136,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, parts[0].variants, w.skippedAssignmentNotes(files), unreadRoutesNotes(files))
 	out.Notes = append(out.Notes, slices.Concat(parts[0].leftOut.notes(parts[0].files, ""), w.unusedSettingsNotes(parts[0].files))...)
-	out.linked = parts[0].files
+	out.linked = append(grouping.Where(files, func(f *File) bool { return f.group != nil && f.group.served != nil }), parts[0].files...)
 	parts[0].builds.complete(out, files)
 	w.addEnvironments(out, files)
 	out.KnownNames = known

@@ -80,6 +80,8 @@ type Config struct {
 	OtherRenderings rendering.Outputs
 	// ParsedOnce may be set for both sides of a comparison, if they have the same Variables and profiles.
 	ParsedOnce *ParsedOnce
+	// Shared, if set, parses equal texts only once. It suits a command that reads its files twice, because it keeps them all.
+	Shared *document.Shared
 	// Change is set for both sides of a comparison with a revision.
 	Change *Change
 	// Progress, if set, is called when work on a number of files begins. step must be safe for concurrent use.
@@ -125,8 +127,6 @@ type Workspace struct {
 	keyIndex         keyIndex
 	unlinked         *sync.Map // the number of keys for each keyUse that has none or several
 	ignoresKeys      bool      // the workspace only finds out whether a manifest is a template
-
-	shared *document.Shared // with the other side of a comparison, or nil
 
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
@@ -271,7 +271,7 @@ func (w *Workspace) loaderFor(p Profile, isManifest bool) *eds.Loader {
 			DigestUnknownTypes: w.config.Compared,
 			Limits:             document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
 			ShareMetadata:      true, // whatever changes an endpoint works on a copy
-			Shared:             w.shared,
+			Shared:             w.config.Shared,
 			ReadFile:           read,
 			Keys:               keys,
 		})

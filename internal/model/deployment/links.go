@@ -90,8 +90,6 @@ type Links struct {
 // Inputs describes the linked files, by their names. The zero value suits files that are all reported.
 type Inputs struct {
 	Unselected map[string]bool // read only because they are linked with an argument
-	// ReportedElsewhere has the unselected files that the user has named as keys of a build. They get asides.
-	ReportedElsewhere map[string]bool
 	// Identify returns a text that is equal for all spellings of a name.
 	Identify func(file string) string
 	// InSettings spells a name as the project's settings would, or returns "" if they cannot name it.

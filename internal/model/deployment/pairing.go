@@ -152,13 +152,13 @@ func (s *Set) addAsides() {
 
 // addAside gives a use to the first selected file among those of its hosts, its cluster and its routes.
 func (s *Set) addAside(planned Use, isDoubtful bool) {
-	isSelected := func(file string) bool { return !s.inputs.Unselected[file] || s.inputs.ReportedElsewhere[file] }
+	isUnselected := s.inputs.Unselected
 	files := []string{planned.Hosts.File, planned.Cluster.Cluster.File}
-	if !slices.ContainsFunc(files, isSelected) {
-		planned.Routes = grouping.Where(planned.Routes, func(reach Reach) bool { return isSelected(reach.File) })
+	if isUnselected[files[0]] && isUnselected[files[1]] {
+		planned.Routes = slices.DeleteFunc(slices.Clone(planned.Routes), func(reach Reach) bool { return isUnselected[reach.File] })
 		files = grouping.Map(planned.Routes, func(reach Reach) string { return reach.File })
 	}
-	i := slices.IndexFunc(files, isSelected)
+	i := slices.IndexFunc(files, func(file string) bool { return !isUnselected[file] })
 	if i < 0 {
 		return
 	}

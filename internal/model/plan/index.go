@@ -40,7 +40,9 @@ type item struct {
 	// home is the bootstrap that contains or loads it, or nil.
 	home *item
 	// root is the file that contains or loads it.
-	root *position
+	root     *position
+	rootName string
+	build    *build // nil outside the builds
 	// isLoaded is set for routes and hosts that belong to one listener or cluster. The loader of hosts is that cluster.
 	isLoaded bool
 	loader   *item
@@ -81,7 +83,7 @@ type index struct {
 	proxies   map[*eds.Bootstrap]*item
 }
 
-func newIndex(files []*eds.File, locate func(string) Place) *index {
+func newIndex(files []*eds.File, locate func(string) Place, builds ...Build) *index {
 	x := &index{locate: locate, positions: map[string]*position{}, proxies: map[*eds.Bootstrap]*item{}}
 	for _, f := range files {
 		if len(f.Resources)+len(f.Configs) == 0 {
@@ -91,6 +93,9 @@ func newIndex(files []*eds.File, locate func(string) Place) *index {
 		if x.addFile(f); len(x.items) == before {
 			x.empty = append(x.empty, f.Name)
 		}
+	}
+	for n, b := range builds {
+		x.addBuild(n, b)
 	}
 	x.environments = environmentsOf(x.items)
 	return x
@@ -108,7 +113,7 @@ func (x *index) add(f *eds.File, b *eds.Bootstrap, i *item) *item {
 		i.home = x.proxyOf(f, b)
 	}
 	i.at = cmp.Or(i.at, x.positionOf(i.file))
-	i.root, i.original, i.order = x.positionOf(f.Name), i, len(x.items)
+	i.root, i.rootName, i.original, i.order = x.positionOf(f.Name), f.Name, i, len(x.items)
 	if i.names == nil {
 		i.names = func() deployment.Names { return deployment.Names{} }
 	}

@@ -50,6 +50,8 @@ func canPair(x, y *item) bool {
 	switch {
 	case a.IsExcluded, b.IsExcluded, x.root.IsExcluded, y.root.IsExcluded:
 		return false
+	case !x.build.admits(y), !y.build.admits(x):
+		return false
 	case a.namespace != b.namespace && a.namespace != "" && b.namespace != "":
 		return false
 	case x.root.IsArgument && y.root.IsArgument:

@@ -3,7 +3,7 @@
 //
 // [Link] indexes some files (index.go), pairs their resources by name and nearness (infer.go, match.go) or as the settings declare
 // (environments.go), finds the doubtful pairs (doubts.go), sorts the resources into proxies (groups.go), and has package deployment
-// apply the result. It reads no file.
+// apply the result. [Serve] (builds.go) uses the same pairs to complete the environments of Kustomize builds. Neither reads a file.
 package plan
 
 import (

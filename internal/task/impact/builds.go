@@ -42,6 +42,9 @@ func compareBuilds(before, after side.Side, o match.Options) (*result.Report, er
 		}
 	}
 
+	if !c.hasJoined {
+		c.rest[0] = c.rest[0].WithoutServedIn(after.Inventory)
+	}
 	if o.Checkout != nil {
 		o.Checkout = new(*o.Checkout)
 		o.Checkout.Built, o.Checkout.Reported = c.files, c.referenced
@@ -59,6 +62,7 @@ type buildComparison struct {
 	before, after side.Side
 	options       match.Options
 	rest          [2]*workspace.Inventory
+	hasJoined     bool // see joinsOtherInputs
 
 	reports    []*result.Report
 	files      []*workspace.File // of both sides
@@ -227,7 +231,7 @@ func (c *buildComparison) joinsOtherInputs(proxies [2]*workspace.BuiltProxy, sid
 		return false
 	}
 
-	c.rest[own] = c.rest[own].With(sides[own].Inventory)
+	c.rest[own], c.hasJoined = c.rest[own].With(sides[own].Inventory), true
 	return true
 }
 

@@ -37,8 +37,7 @@ func dropUnnamed(c *match.Comparison) {
 // comparedPaths tells the results of the compared paths from those of their neighbours.
 type comparedPaths struct {
 	*match.Comparison
-	changedOutside   map[string]bool
-	oldKeys, newKeys map[string]bool // see workspace.Inventory.SelectedKeys
+	changedOutside map[string]bool
 
 	// These have the clusters by the files of their hosts and routes: those with any file in the paths, and those whose hosts or
 	// definition have changed there.
@@ -58,7 +57,6 @@ func newComparedPaths(c *match.Comparison) *comparedPaths {
 		return p
 	}
 
-	p.oldKeys, p.newKeys = c.Old.SelectedKeys(), c.New.SelectedKeys()
 	for _, u := range c.Updates {
 		a := cmp.Or(u.NewUse, u.OldUse)
 		if a.Cluster == nil {
@@ -66,7 +64,7 @@ func newComparedPaths(c *match.Comparison) *comparedPaths {
 		}
 		clusters, routes := a.Deployment.PartnersOf(a.Resource)
 		files := slices.Concat(clusters, routes, []string{a.File})
-		if !slices.ContainsFunc(files, p.selects) {
+		if !slices.ContainsFunc(files, p.has) {
 			continue
 		}
 
@@ -84,16 +82,11 @@ func (p *comparedPaths) has(file string) bool {
 	return file != "" && !p.Old.Unnamed[file] && !p.New.Unnamed[file]
 }
 
-// selects is like has, but includes the keys of builds, whose own changes are reported with those.
-func (p *comparedPaths) selects(file string) bool {
-	return p.has(file) || p.oldKeys[file] || p.newKeys[file]
-}
-
 // changes reports whether the paths change an assignment or its cluster.
 func (p *comparedPaths) changes(u *match.Update) bool {
 	if u.Old == nil || u.New == nil || u.Old.Cluster == nil || u.New.Cluster == nil {
 		r := cmp.Or(u.New, u.Old)
-		return p.has(r.File) || r.Cluster != nil && p.selects(r.Cluster.File)
+		return p.has(r.File) || r.Cluster != nil && p.has(r.Cluster.File)
 	}
 	hostsDiffer := (p.has(u.Old.File) || p.has(u.New.File)) && !proto.Equal(u.Old.Assignment, u.New.Assignment)
 	return hostsDiffer || p.has(u.New.Cluster.File) && !proto.Equal(u.Old.Cluster.Message, u.New.Cluster.Message)

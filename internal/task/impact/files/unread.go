@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
@@ -142,12 +143,13 @@ func changedLines(before, after []byte) []byte {
 
 // countFiles counts the changed files that were compared and those that were not read.
 func (c *Comparer) countFiles(compared map[string]bool) {
+	absPath := checkout.AbsPaths()
 	for _, p := range c.Files.Changed {
 		f := cmp.Or(p.New, p.Old)
 		switch {
 		case side.IsConfiguration(f):
 			c.Report.ReadFiles++
-		case compared[workspace.AbsPath(f.Name)] && !c.needsRendering[f.Name] && !sameFile(c.Old, c.New, p):
+		case compared[absPath(f.Name)] && !c.needsRendering[f.Name] && !sameFile(c.Old, c.New, p):
 			c.Report.ReadFiles++
 		case c.Checkout == nil && f.Rendering == nil && !sameFile(c.Old, c.New, p):
 			c.Report.UnreadFiles++
@@ -161,7 +163,7 @@ func (c *Comparer) countFiles(compared map[string]bool) {
 	}
 
 	for _, name := range c.unread {
-		if !compared[workspace.AbsPath(name)] || c.needsRendering[name] {
+		if !compared[absPath(name)] || c.needsRendering[name] {
 			c.Report.UnreadFiles++
 		}
 	}
