@@ -154,3 +154,16 @@ func TestEndingsAboutProxies(t *testing.T) {
 		}
 	}
 }
+
+func TestScreenStatesAnOverloadOnce(t *testing.T) {
+	t.Parallel()
+	args := []string{"simulate", writeThreeZones(t), "--rps", "1000", "--capacity", "50"}
+	const repeated = "an endpoint exceeds the capacity"
+
+	if got := joinWords(onTerminal(t, 60, args...)...); !strings.Contains(got, "Over capacity") || strings.Contains(got, repeated) {
+		t.Errorf("the screen has: %s", got)
+	}
+	if _, stderr, _ := runMain(t, args...); !strings.Contains(stderr, repeated) {
+		t.Errorf("standard error of a pipeline has: %s", stderr)
+	}
+}

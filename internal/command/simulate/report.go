@@ -44,7 +44,7 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 		undecidedError(outcome),
 	)
 	r.noteBesideCSV(r.env, outcome.Reported())
-	reportViolations(r.env, outcome)
+	r.reportViolations(outcome)
 	r.warnOfUnmatched(outcome)
 
 	gaps := inputs.Gaps{Notes: notes.All, Skipped: loaded.gaps.Skipped}
@@ -131,12 +131,17 @@ func violationNotes(outcome *scenario.Outcome) (notes []string) {
 	return notes
 }
 
-// reportViolations prints false assertions and overloads.
-func reportViolations(env *console.Process, outcome *scenario.Outcome) {
+// reportViolations prints false assertions and overloads. The table shows the latter, so they are not repeated on its screen.
+func (r *simulateRun) reportViolations(outcome *scenario.Outcome) {
+	isBesideTable := r.printsTable() && console.IsTerminal(r.env.Stdout) && console.IsTerminal(r.env.Stderr)
 	for _, v := range outcome.Violations {
-		fmt.Fprintf(env.Stderr, "edsctl: %s\n", escape.Line(v.String()))
+		if v.IsOverload && isBesideTable {
+			continue
+		}
+
+		fmt.Fprintf(r.env.Stderr, "edsctl: %s\n", escape.Line(v.String()))
 		for _, line := range v.Details {
-			fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
+			fmt.Fprintf(r.env.Stderr, "  %s\n", escape.Line(line))
 		}
 	}
 }

@@ -16,9 +16,10 @@ import (
 
 // Violation is a false assertion, an overloaded host or too many failed requests.
 type Violation struct {
-	Result  *simulate.Result
-	Message string
-	Details []string
+	Result     *simulate.Result
+	Message    string
+	Details    []string
+	IsOverload bool
 
 	assertion string // that is false
 }
@@ -118,7 +119,7 @@ func overloadViolations(r *simulate.Result) []Violation {
 		return nil
 	}
 	message := fmt.Sprintf("an endpoint exceeds the capacity of %g requests/s", r.Capacity.RPS)
-	return []Violation{{Result: r, Message: message, Details: details}}
+	return []Violation{{Result: r, Message: message, Details: details, IsOverload: true}}
 }
 
 // overloads describes the first few situations in which a host is above its capacity.

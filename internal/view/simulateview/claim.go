@@ -27,6 +27,7 @@ const (
 	failUntilMarked // it orders clusters, but is stated as a fact
 
 	withinCapacity
+	keyGoesTo // see subject.answerKey
 	weightedShare
 	areDropped
 

@@ -103,6 +103,8 @@ func (a *answer) statement(withRate bool) string {
 		return fate + " " + detectionPeriod(a.Result)
 	case withinCapacity:
 		return "within capacity: " + busiest
+	case keyGoesTo:
+		return a.keyStatement()
 	case weightedShare, smallestCluster:
 		return c.name + " " + a.inflect(verbGets) + " " + requests
 	case spillOver:

@@ -90,7 +90,13 @@ func (a *answer) section() htmlreport.Section {
 	}
 	s.Frames = append(s.Frames, a.frame(table.main())) // the last one is shown first
 	layout.AddToHTML(&s, a.detailBlocks("", true), failureGrid(layout.InHTML, r), fleetBlocks(layout.InHTML, r.Fleet, "", layout.Options{}))
-	layout.AddToHTML(&s, table.endpointGrid(), table.labelBlocks(layout.InHTML), traceBlocks(layout.InHTML, r, a.before, ""))
+	layout.AddToHTML(&s, table.endpointGrid(), table.labelBlocks(layout.InHTML))
+	if len(r.Keys) > 0 {
+		layout.AddToHTML(&s, keyGrid(r, a.before, ""))
+	}
+	if len(r.Steps) > 0 {
+		layout.AddToHTML(&s, stepBlocks(layout.InHTML, "Computation", r))
+	}
 	return s
 }
 

@@ -67,7 +67,7 @@ func (a *answer) measureIn(r *simulate.Result) (share float64, isKnown bool) {
 	}
 
 	switch a.claim.kind {
-	case assertionIsFalse, failUntilDetected, keysMove:
+	case assertionIsFalse, failUntilDetected, keyGoesTo, keysMove:
 	case overMaxFailed:
 		isKnown = a.untilMarked().share == 0
 	case requestsFail:

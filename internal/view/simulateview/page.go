@@ -1,15 +1,12 @@
 package simulateview
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/task/scenario"
 	"github.com/edsctl/edsctl/internal/view/layout"
 	"github.com/edsctl/edsctl/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -63,6 +60,12 @@ func (s subject) blocks(m layout.Medium, o layout.Options) (page layout.Blocks) 
 		return form.Around(report.ClientTitle(a.Client))
 	}
 
+	for _, a := range s {
+		if len(a.Keys) > 0 {
+			page.Add(layout.Gap{}, keyGrid(a.Result, a.before, client(a, layout.Affixes{Before: " (", After: ")"})))
+		}
+	}
+
 	others, _ := layout.Partition(s, func(a *answer) bool { return a != first })
 	for _, a := range append(subject{first}, others...) {
 		if ranking := failureGrid(m, a.Result).Ranking(); len(ranking.Rows) > 0 {
@@ -87,7 +90,9 @@ func (s subject) blocks(m layout.Medium, o layout.Options) (page layout.Blocks) 
 		page.Add(a.detailBlocks(client(a, layout.Affixes{After: ": "}), o.Verbose || len(a.Steps) > 0))
 	}
 	for _, a := range s {
-		page.Add(traceBlocks(m, a.Result, a.before, client(a, layout.Affixes{Before: " (", After: ")"})))
+		if len(a.Steps) > 0 {
+			page.Add(stepBlocks(m, "Computation"+client(a, layout.Affixes{Before: " (", After: ")"}), a.Result))
+		}
 	}
 	return page
 }
@@ -104,25 +109,6 @@ func environmentsOf(names []string) string {
 	return strings.Trim(workspace.EnvironmentSuffix(names), " ()")
 }
 
-// traceBlocks shows where the hash keys go, and the computation. client follows their titles.
-func traceBlocks(m layout.Medium, r, before *simulate.Result, client string) (page layout.Blocks) {
-	if len(r.Keys) > 0 {
-		keys := layout.Grid{
-			Title: "Hash keys" + client, Header: []string{"key", "hash", "endpoint"},
-			Indent: "  ", HideHeader: true, MinWidths: []int{23, 20}, Overflow: layout.WrapLastColumn,
-		}
-		for i, k := range r.Keys {
-			hash := layout.NumberCell(strconv.FormatUint(k.Hash, 10), float64(k.Hash))
-			keys.Rows = append(keys.Rows, []layout.Cell{layout.TextCell(k.Key), hash, layout.TextCell(keyWay(r, before, i))})
-		}
-		page.Add(keys)
-	}
-	if len(r.Steps) > 0 {
-		page.Add(stepBlocks(m, "Computation"+client, r))
-	}
-	return page
-}
-
 func stepBlocks(m layout.Medium, title string, r *simulate.Result) layout.Block {
 	table := layout.Grid{Title: title, Header: []string{"step", "stage", "detail"}}
 	list := layout.Caption(title)
@@ -136,14 +122,4 @@ func stepBlocks(m layout.Medium, title string, r *simulate.Result) layout.Block 
 		return table
 	}
 	return list
-}
-
-// keyWay is the endpoint of a hash key, with that of the state before where it is another one.
-func keyWay(r, before *simulate.Result, i int) string {
-	way := layout.JoinNonEmpty(" ", cmp.Or(r.Keys[i].Address, "no endpoint"), layout.Labelled("in", r.Keys[i].Cluster))
-	hashedBefore := before != nil && (before.HasPick() || len(before.Clusters) > 0 || scenario.DependsOnHashes(before))
-	if !hashedBefore || len(before.Keys) != len(r.Keys) || before.Keys[i].Address == r.Keys[i].Address {
-		return way
-	}
-	return cmp.Or(before.Keys[i].Address, "no endpoint") + " -> " + way
 }

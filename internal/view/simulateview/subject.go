@@ -31,6 +31,7 @@ func subjectsOf(answers []*answer) (subjects []subject) {
 				a.claim.kind = min(a.claim.kind, dependsOnClient)
 			}
 		}
+		s.answerKey()
 	}
 	return subjects
 }
