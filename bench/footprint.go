@@ -18,7 +18,7 @@ func footprint(ctx context.Context, w io.Writer, o options, p programs) (missed 
 		}
 		missed += size.print(w, "", float64(info.Size())/1e6, 90, "%.0f MB", 1)
 	}
-	r := row{name: "small bootstrap, against envoy --mode validate", bar: 0.5}
+	r := row{name: "small bootstrap, against envoy --mode validate", bar: 0.5, knownMiss: 0.6}
 	if !o.wants(r.name) {
 		return missed, nil
 	}

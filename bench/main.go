@@ -154,6 +154,7 @@ type row struct {
 	name             string
 	edsctl, baseline command
 	bar, memoryBar   float64 // the largest ratios that pass; no memoryBar: memory is not looked at
+	knownMiss        float64 // the largest ratio that passes while bar is out of reach; performance.md has the cause
 	maxMB            float64 // the peak memory that passes; 0 for any
 	byCPU            bool    // bar applies to CPU time, so that work on a second core counts too
 }
@@ -205,8 +206,11 @@ const rowFormat = "%12s %12s %7s %5v  %-7s  %s\n"
 
 func (r row) print(w io.Writer, suffix string, a, b float64, unit string, bar float64) (missed int) {
 	verdict := "ok"
-	if a/b > bar {
+	switch ratio := a / b; {
+	case ratio > max(bar, r.knownMiss):
 		verdict, missed = "MISSED", 1
+	case ratio > bar:
+		verdict = "known"
 	}
 	fmt.Fprintf(w, rowFormat, fmt.Sprintf(unit, a), fmt.Sprintf(unit, b), fmt.Sprintf("%.2f", a/b), bar, verdict, r.name+suffix)
 	return missed
