@@ -46,10 +46,11 @@ type builds struct {
 	mayBeServed map[string]bool // the keys that are also planned with the rest of the project
 
 	// serve sets these.
-	projects    *project.Projects
-	record      *plan.Record
-	isExclusive map[string]bool // see plan.Serving; by real path
-	waiting     []*File         // the keys of the proxies that get no hosts of their own for some cluster
+	projects      *project.Projects
+	record        *plan.Record
+	isExclusive   map[string]bool // see plan.Serving; by real path
+	onlyForBuilds spots           // likewise
+	waiting       []*File         // the keys of the proxies that get no hosts of their own for some cluster
 }
 
 // BuiltProxy is one proxy of a Kustomize build, or the Envoy configuration that a build has without a bootstrap.

@@ -3,7 +3,6 @@ package workspace
 import (
 	"context"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 
@@ -22,9 +21,36 @@ import (
 
 // servedFiles are those of one keyGroup.
 type servedFiles struct {
-	kustomization string             // of the first build that gets them
-	names         map[string]bool    // as reports name them
-	isForeign     map[plan.Spot]bool // by real path
+	kustomization string          // of one build that gets them
+	names         map[string]bool // as reports name them
+	foreign       spots
+}
+
+// spots are those of some assignments, by real path.
+type spots map[string][]plan.Spot
+
+func (b *builds) spotsOf(all []plan.Spot) spots {
+	byFile := spots{}
+	for _, s := range all {
+		file := b.w.scope.RealPath(s.File)
+		byFile[file] = append(byFile[file], s)
+	}
+	return byFile
+}
+
+// dropAssignments removes those at some spots from unlinked files, because they are checked elsewhere.
+func (b *builds) dropAssignments(files []*File, at spots) {
+	if len(b.isExclusive) == 0 {
+		return
+	}
+	for _, f := range files {
+		file := b.w.scope.RealPath(f.Name)
+		_, f.isServedToBuild = b.isExclusive[file]
+		isDropped := grouping.Set(at[file], func(s plan.Spot) plan.Spot { return plan.Spot{Name: s.Name, Start: s.Start} })
+		f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
+			return lacksCluster(r) && isDropped[plan.Spot{Name: r.Name, Start: r.Start()}]
+		})
+	}
 }
 
 func (s *servedFiles) has(name string) bool { return s != nil && s.names[name] }
@@ -74,12 +100,15 @@ func (b *builds) serve(ctx context.Context, earlier *builds) {
 
 	b.projects = b.w.ownProjects()
 	settings := plan.Settings{Locate: b.w.locator(b.projects, outside, s), Unreadable: unreadableAmong(nil, s)}
+	if b.projects != b.w.projects {
+		settings.LocateAsEarlier = b.w.locator(b.w.projects, outside, s)
+	}
 	if earlier != nil {
 		settings.Earlier = earlier.record
 	}
 	serving := plan.Serve(grouping.Map(open, b.planned), rootsOf(outside), settings)
 
-	b.record, b.isExclusive = serving.Record, map[string]bool{}
+	b.record, b.onlyForBuilds, b.isExclusive = serving.Record, b.spotsOf(serving.OnlyForBuilds), map[string]bool{}
 	for name, isExclusive := range serving.IsExclusive {
 		b.isExclusive[b.w.scope.RealPath(name)] = isExclusive
 	}
@@ -115,16 +144,27 @@ func (b *builds) searchOutside(ctx context.Context, open []*BuiltProxy) *search 
 	parallel.For(len(groups), 0, func(i int) { files[i] = groups[i].load(ctx).files })
 	s.seekPartners(slices.Concat(files...))
 	s.run(ctx)
+	s.seekPartners(grouping.Where(s.found, func(f *File) bool { return len(f.Bootstraps()) == 0 })) // others may use the rest of a file
+	s.run(ctx)
 	return s
 }
 
 func (b *builds) planned(p *BuiltProxy) plan.Build {
-	return plan.Build{Files: rootsOf(p.loaded.files), Locate: b.keyLocator(b.nameOf(p.build.File))}
+	file := b.nameOf(p.build.File)
+	return plan.Build{Files: rootsOf(p.loaded.files), Locate: buildLocator(b.projects, file, nil), LocateAsEarlier: buildLocator(b.w.projects, file, nil)}
 }
 
-func (b *builds) keyLocator(kustomization string) func(string) plan.Place {
-	place := b.projects.Place(kustomization)
-	return func(key string) plan.Place { return plan.InBuild(place, b.projects.Place(key)) }
+// buildLocator places the files of a build. served may be nil.
+func buildLocator(projects *project.Projects, kustomization string, served *servedFiles) func(string) plan.Place {
+	ofBuild := projects.Place(kustomization)
+	return func(name string) plan.Place {
+		place := projects.Place(name)
+		if !served.has(name) {
+			return plan.InBuild(ofBuild, place)
+		}
+		place.IsArgument = true
+		return place
+	}
 }
 
 // withServed returns the keys of a proxy with some files.
@@ -139,15 +179,11 @@ func (b *builds) withServed(p *BuiltProxy, served plan.Served) *keyGroup {
 
 	g := new(*p.keyGroup)
 	g.signature, g.loaded, g.keys = signature, nil, slices.Clone(g.keys)
-	g.served = &servedFiles{kustomization: b.nameOf(p.build.File), names: map[string]bool{}, isForeign: map[plan.Spot]bool{}}
+	g.served = &servedFiles{kustomization: b.nameOf(p.build.File), names: map[string]bool{}, foreign: b.spotsOf(served.Foreign)}
 	for _, name := range served.Files {
 		key := b.keyOf(&kustomize.Key{Name: path.Base(name), Place: kustomize.Place{File: b.w.scope.RealPath(name)}, Form: kustomize.WholeFile})
 		g.keys = append(g.keys, key)
 		g.served.names[key.file] = true
-	}
-	for _, spot := range served.Foreign {
-		spot.File = b.w.scope.RealPath(spot.File)
-		g.served.isForeign[spot] = true
 	}
 
 	b.groups[signature] = g
@@ -162,109 +198,24 @@ func (g *keyGroup) link(files []*File) {
 	}
 
 	b := g.builds
-	for _, f := range files {
-		f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
-			return lacksCluster(r) && g.served.isForeign[plan.Spot{File: b.w.scope.RealPath(r.File), Start: r.Start()}]
-		})
+	settings := plan.Settings{Locate: buildLocator(b.projects, g.served.kustomization, g.served)}
+	if b.projects != b.w.projects {
+		settings.LocateAsEarlier = buildLocator(b.w.projects, g.served.kustomization, g.served)
 	}
+	settings.Inputs = deployment.Inputs{Identify: b.w.scope.Abs, InSettings: g.inSettings}
 
-	locateKey := b.keyLocator(g.served.kustomization)
-	locate := func(name string) plan.Place {
-		if !g.served.has(name) {
-			return locateKey(name)
-		}
-		place := b.projects.Place(name)
-		place.IsArgument = true
-		return place
-	}
-	inSettings := func(name string) string {
-		if g.served.has(name) {
-			return b.w.projects.InSettings(name)
-		}
-		if dir := b.w.projects.InSettings(path.Dir(g.served.kustomization)); dir != "." {
-			return dir
-		}
-		return b.w.projects.InSettings(g.served.kustomization)
-	}
-	linkWith(files, plan.Settings{Locate: locate, Inputs: deployment.Inputs{Identify: b.w.scope.Abs, InSettings: inSettings}})
+	b.dropAssignments(files, g.served.foreign)
+	linkWith(files, settings)
 }
 
-// markKeys finds the files that have no use outside their builds. A whole file that is deployed without a bootstrap may be served
-// to any proxy.
-func (b *builds) markKeys() {
-	b.isKeyOnly, b.mayBeServed = map[string]bool{}, map[string]bool{}
-	for _, p := range b.proxies {
-		for _, key := range p.keys {
-			if !p.served.has(key.file) {
-				b.mayBeServed[key.File] = b.mayBeServed[key.File] || !p.IsIncluded && !p.hasBootstrap
-				b.isKeyOnly[key.File] = (b.isKeyOnly[key.File] || key.isConfiguration) && !b.mayBeServed[key.File]
-			}
-		}
+// inSettings is deployment.Inputs.InSettings. The settings can name a key only by its build.
+func (g *keyGroup) inSettings(name string) string {
+	projects := g.builds.w.projects
+	if g.served.has(name) {
+		return projects.InSettings(name)
 	}
-
-	for file, isExclusive := range b.isExclusive {
-		b.isKeyOnly[file], b.mayBeServed[file] = isExclusive, !isExclusive
+	if dir := projects.InSettings(path.Dir(g.served.kustomization)); dir != "." {
+		return dir
 	}
-}
-
-// markBuilt finds the inputs that are read only with their builds, and the bootstraps that receive the clusters and listeners of others.
-func (b *builds) markBuilt() {
-	b.markKeys()
-	b.isOpen = map[string]bool{}
-	for _, p := range b.proxies {
-		keys := grouping.Where(p.keys, func(key *builtKey) bool { return key.isConfiguration })
-		if !p.IsIncluded && len(keys) == 1 && keys[0].asksServer {
-			b.isOpen[keys[0].File] = true
-		}
-	}
-
-	for _, g := range b.selected() {
-		for _, name := range g.loaded.inputs {
-			b.isBuilt[name] = !b.mayBeServed[b.w.scope.RealPath(name)]
-		}
-	}
-}
-
-// isKey reports whether any file of the project has no partners but those that its builds give it.
-func (b *builds) isKey(name string) bool {
-	return len(b.isKeyOnly) > 0 && b.isKeyOnly[b.w.scope.RealPath(name)]
-}
-
-// isClosed reports whether a file is a key that cannot be a partner of the files outside its builds either. b may be nil.
-func (b *builds) isClosed(name string) bool {
-	return b != nil && b.isKey(name) && !b.isOpen[b.w.scope.RealPath(name)]
-}
-
-// IsRedundant reports whether the files are all in one directory and linked elsewhere, so that the build shows nothing more.
-func (g *keyGroup) IsRedundant() bool {
-	if g.hasBootstrap || g.loaded == nil {
-		return false
-	}
-	isApart := func(key *builtKey) bool {
-		return key.isConfiguration && !g.builds.isExclusive[key.File] && (g.builds.isBuilt[key.file] || path.Dir(key.file) != path.Dir(g.keys[0].file))
-	}
-	return !slices.ContainsFunc(g.keys, isApart)
-}
-
-// WithoutServedIn returns a result of OtherInputs without the assignments that lack a cluster here, and that only builds get in
-// another version. Those show what becomes of them.
-func (inv *Inventory) WithoutServedIn(other *Inventory) *Inventory {
-	if other.builds == nil || len(other.builds.isExclusive) == 0 {
-		return inv
-	}
-
-	isServed := map[string]bool{}
-	for _, f := range inv.Files {
-		hasOnlyHosts := len(f.Configs) == 0 && len(f.Resources) > 0 && !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return !lacksCluster(r) })
-		isServed[f.Name] = hasOnlyHosts && other.builds.isExclusive[other.builds.w.scope.RealPath(f.Name)]
-	}
-
-	rest := new(*inv)
-	rest.Files = grouping.Where(inv.Files, func(f *File) bool { return !isServed[f.Name] })
-	rest.Assignments = grouping.Where(inv.Assignments, func(a Assignment) bool { return !isServed[a.File] })
-	if inv.Parts != nil {
-		rest.Parts = maps.Clone(inv.Parts)
-		rest.Parts[""] = inv.Parts[""].WithoutServedIn(other)
-	}
-	return rest
+	return projects.InSettings(g.served.kustomization)
 }

@@ -124,7 +124,7 @@ func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
 		own.Assignments = slices.DeleteFunc(slices.Clone(inv.Assignments), func(a Assignment) bool {
 			isCluster := a.Cluster != nil && g.selects(a.Cluster.File) || a.Bootstrap != nil && g.selects(a.Bootstrap.File)
 			isBuilt, isInput := b.isBuilt[a.File]
-			isAmongOthers := isInput && !isBuilt
+			isAmongOthers := isInput && !isBuilt && !g.served.has(a.File) // which has another cluster there
 			return !g.selects(a.File) && !isCluster || isAmongOthers
 		})
 		added = append(added, &own)
@@ -142,7 +142,8 @@ func (inv *Inventory) OtherInputs() *Inventory { return cmp.Or(inv.otherInputs, 
 func (inv *Inventory) With(proxy *Inventory) *Inventory {
 	isOfProxy := grouping.Set(withFollowed(proxy.Files), func(name string) string { return name })
 	rest := new(*inv)
-	rest.Files = slices.DeleteFunc(slices.Clone(inv.Files), func(f *File) bool { return f.Skipped && isOfProxy[f.Name] })
+	rest.Files = slices.DeleteFunc(slices.Clone(inv.Files), func(f *File) bool { return isOfProxy[f.Name] })
+	rest.Assignments = slices.DeleteFunc(slices.Clone(inv.Assignments), func(a Assignment) bool { return isOfProxy[a.File] })
 
 	all := join(rest, proxy)
 	if inv.Parts != nil {
@@ -199,6 +200,9 @@ func (p *BuiltProxy) Load(ctx context.Context) (*Inventory, *Workspace, error) {
 
 // Dirs returns the directories of the builds that have its keys.
 func (p *BuiltProxy) Dirs() []string { return grouping.Distinct(p.dirs) }
+
+// IsServed reports whether a file is none of its keys, but comes from outside its build.
+func (p *BuiltProxy) IsServed(file string) bool { return p.served.has(file) }
 
 // HasOwnError reports whether one of its files has an error, whatever it is deployed with. The proxy must have been loaded.
 func (p *BuiltProxy) HasOwnError(file string) bool {

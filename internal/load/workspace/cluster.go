@@ -158,22 +158,28 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 		}
 	}
 	if w.config.ClusterFile != "" {
-		shareStream(attached)
+		shareStream(attached, false)
 	}
 	return attached
 }
 
-// shareStream gives the assignments without a cluster the stream over which another one in their file arrives.
-func shareStream(resources []*eds.Resource) {
+// shareStream gives the assignments without a cluster the stream over which another one in their file arrives. isServed is set if
+// that one is linked elsewhere.
+func shareStream(resources []*eds.Resource, isServed bool) {
+	source := eds.FromSotW
 	i := slices.IndexFunc(resources, func(r *eds.Resource) bool {
 		return r.Cluster != nil && (r.Source == eds.FromSotW || r.Source == eds.FromDelta)
 	})
-	if i < 0 {
+	switch {
+	case i >= 0:
+		source = resources[i].Source
+	case !isServed:
 		return
 	}
+
 	for _, r := range resources {
 		if r.Cluster == nil && r.Source == eds.FromFile && !r.SourceGiven && !r.Unreadable {
-			r.Source = resources[i].Source
+			r.Source = source
 		}
 	}
 }

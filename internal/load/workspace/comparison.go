@@ -49,6 +49,7 @@ func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (in
 	eachSide(func(i int) { loads[i] = sides[i].startLoading(ctx, args[i], forTraffic) })
 	loads[0].builds.serve(ctx, nil)
 	loads[1].builds.serve(ctx, loads[0].builds)
+	keepComparable(loads[0].builds, loads[1].builds)
 	eachSide(func(i int) { loads[i].read(ctx) })
 
 	// A revision's neighbours are compared, so both sides need the same ones, even for a file that only one of them has.

@@ -10,7 +10,7 @@
 //     - What is no plain configuration: captured.go, logs.go, generator.go, client_status.go and unrelated.go.
 //     - Placeholders: variables.go and template*.go.
 //     - Facts from outside a file: cluster*.go for --cluster, and node.go for Envoy's command line.
-//     - The keys of Kustomize builds, each proxy of which is read and linked on its own: builds*.go.
+//     - The keys of Kustomize builds, each proxy of which is an environment: builds*.go. The planner adds what it lacks.
 //  3. Translate adds what istiod generates: istio.go, environments.go and kustomize.go.
 //  4. Search decodes the neighbours, which are the other files of the project that can affect the links: loading.go, search.go,
 //     focus.go and partner_templates.go. left_out.go names those that it could not use. comparison.go does this for two sides, and

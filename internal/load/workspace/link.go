@@ -87,6 +87,7 @@ func rootsOf(files []*File) (roots []*eds.File) {
 func applyLinks(files []*File, planned *plan.Result) {
 	for _, f := range files {
 		f.Resources, f.Deployments = planned.Resources(f.File), planned.Set
+		shareStream(f.Resources, f.isServedToBuild)
 		f.checkGRPCRouting()
 	}
 }

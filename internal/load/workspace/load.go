@@ -69,6 +69,8 @@ type File struct {
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
 	unparsed bool
+	// isServedToBuild is set if some of its assignments may have their clusters in a Kustomize build.
+	isServedToBuild bool
 	// isBlank is set if the file has only white space and comments.
 	isBlank bool
 	// isManifest is set if the text has Kubernetes objects. whole is what it had before it gave up any keys, or nil.

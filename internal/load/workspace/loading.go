@@ -120,6 +120,7 @@ func (l *loading) link(ctx context.Context, earlier *plan.Record) {
 		}
 		l.parseUnreached(ctx, slices.Concat(l.inputs, l.neighbours))
 	}
+	l.builds.dropAssignments(slices.Concat(l.inputs, l.neighbours), l.builds.onlyForBuilds)
 
 	switch {
 	case len(l.neighbours) == 0:

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -17,8 +18,9 @@ import (
 
 // Build is the keys of one proxy.
 type Build struct {
-	Files  []*eds.File
-	Locate func(file string) Place // see InBuild
+	Files []*eds.File
+	// These are like those of Settings. See InBuild.
+	Locate, LocateAsEarlier func(file string) Place
 }
 
 // InBuild returns the place of a key in the build of a kustomization. A key from elsewhere, such as a base, lies in its directory,
@@ -40,14 +42,14 @@ func InBuild(kustomization, key Place) Place {
 
 // Served is what one build gets from outside.
 type Served struct {
-	Files   []string // sorted
-	Foreign []Spot   // the assignments in them that only other builds get
+	Files   []string
+	Foreign []Spot // the assignments in them that it does not get
 }
 
 // Spot is the place of an assignment.
 type Spot struct {
-	File  string
-	Start diag.Position
+	File, Name string
+	Start      diag.Position
 }
 
 // Serving is the result of Serve.
@@ -55,42 +57,66 @@ type Serving struct {
 	Builds []Served
 	// LacksHosts has the numbers of the builds in which a cluster gets no assignment, or only a last resort.
 	LacksHosts map[int]bool
-	// IsExclusive has each served file, and those that it loads. It is true for those that have no use outside the builds.
+	// IsExclusive has each served file, and those that it loads. It is true for those that builds use wholly, and nothing else does.
 	IsExclusive map[string]bool
-	Record      *Record
+	// OnlyForBuilds has the assignments that builds get, and nothing else.
+	OnlyForBuilds []Spot
+	Record        *Record
 }
 
-// Serve finds those of some files that are deployed with each build.
+// Serve finds those of some files that are deployed with each build. With Settings.LocateAsEarlier, a build gets the files of both
+// plans, so that Link can tell its doubtful pairs.
 func Serve(builds []Build, outside []*eds.File, s Settings) *Serving {
 	x := newIndex(outside, s.Locate, builds...)
 	x.unreadable = s.Unreadable
 	all := x.pairAll(s.Earlier.follow(x), false)
-	taken, isShared := all.takenByBuilds(len(builds))
+	users := make(users, len(x.items))
+	users.add(all)
 
-	byRoot := byName(grouping.Where(x.items, func(i *item) bool { return i.build == nil }), nameOfRoot)
-	isTaken := map[*item]bool{}
-	for _, items := range taken {
-		maps.Copy(isTaken, items)
+	if s.LocateAsEarlier != nil {
+		asEarlier := grouping.Map(builds, func(b Build) Build { return Build{Files: b.Files, Locate: b.LocateAsEarlier} })
+		users.add(newIndex(outside, s.LocateAsEarlier, asEarlier...).pairAll(&history{}, false))
 	}
 
 	serving := &Serving{Builds: make([]Served, len(builds)), LacksHosts: all.buildsWithoutHosts(), IsExclusive: map[string]bool{}, Record: &Record{x.items, all}}
-	for n, own := range taken {
-		served := &serving.Builds[n]
-		for _, root := range slices.Sorted(maps.Keys(byName(slices.Collect(maps.Keys(own)), nameOfRoot))) {
-			if len(ofKind(byRoot[root], proxyKind)) > 0 {
-				continue
-			}
-
-			served.Files = append(served.Files, root)
-			for _, i := range byRoot[root] {
-				serving.IsExclusive[i.file] = !isShared[root]
-				if i.kind == hostsKind && isTaken[i] && !own[i] {
-					served.Foreign = append(served.Foreign, Spot{i.file, i.resource.Start()})
-				}
-			}
+	for _, items := range grouping.By(grouping.Where(x.items, func(i *item) bool { return i.build == nil }), func(i *item) string { return i.rootName }) {
+		if len(ofKind(items, proxyKind)) == 0 {
+			serving.addFile(items, users)
 		}
 	}
 	return serving
+}
+
+// addFile gives the file with some items to the builds that use any of them.
+func (s *Serving) addFile(items []*item, users users) {
+	ofFile := map[int]bool{}
+	for _, i := range items {
+		maps.Copy(ofFile, users[i.order])
+	}
+	hosts := ofKind(items, hostsKind)
+	isShared := ofFile[noBuild] || slices.ContainsFunc(hosts, func(i *item) bool { return len(users[i.order]) == 0 })
+	if delete(ofFile, noBuild); len(ofFile) == 0 {
+		return
+	}
+
+	for n := range ofFile {
+		s.Builds[n].Files = append(s.Builds[n].Files, items[0].rootName)
+	}
+	for _, i := range items {
+		s.IsExclusive[i.file] = !isShared
+	}
+
+	for _, i := range hosts {
+		spot, own := Spot{i.file, i.name, i.resource.Start()}, users[i.order]
+		if len(own) > 0 && !own[noBuild] {
+			s.OnlyForBuilds = append(s.OnlyForBuilds, spot)
+		}
+		for n := range ofFile {
+			if !own[n] {
+				s.Builds[n].Foreign = append(s.Builds[n].Foreign, spot)
+			}
+		}
+	}
 }
 
 func (all pairs) buildsWithoutHosts() map[int]bool {
@@ -104,51 +130,51 @@ func (all pairs) buildsWithoutHosts() map[int]bool {
 	return numbers
 }
 
-func nameOfRoot(i *item) []string { return []string{i.rootName} }
+// users has, for the order of each item, the numbers of the builds that it is paired with.
+type users []map[int]bool
 
-// takenByBuilds returns the items outside that each build is paired with, and the files that have a pair without any build.
-func (all pairs) takenByBuilds(builds int) (taken []map[*item]bool, isShared map[string]bool) {
-	taken, isShared = make([]map[*item]bool, builds), map[string]bool{}
-	for n := range taken {
-		taken[n] = map[*item]bool{}
-	}
-	add := func(owners []*build, ends ...*item) {
-		for _, end := range grouping.Where(ends, func(end *item) bool { return end != nil && end.build == nil }) {
-			for _, b := range owners {
-				if b == nil {
-					isShared[end.rootName] = true
-				} else {
-					taken[b.number][end] = true
-				}
-			}
-		}
-	}
+// noBuild is the number for a pair outside the builds.
+const noBuild = -1
 
+func (users users) add(all pairs) {
 	requesters := map[*item][]*build{}
 	for _, r := range all.requests {
-		add([]*build{r.listener.build}, r.listener, r.routes)
+		users.addPair(r.listener.build, r.listener, r.routes)
 		requesters[r.routes] = append(requesters[r.routes], r.listener.build)
 	}
 
 	isRouted := map[[2]*item]bool{}
 	for _, l := range all.links {
-		owners := []*build{l.routes.build}
-		switch {
-		case l.cluster.build != nil:
-			owners = []*build{l.cluster.build}
-		case l.routes.build == nil && len(requesters[l.routes]) > 0:
+		owners := []*build{cmp.Or(l.cluster.build, l.routes.build)}
+		if owners[0] == nil && len(requesters[l.routes]) > 0 {
 			owners = requesters[l.routes]
 		}
-		add(owners, l.routes, l.cluster, l.hosts)
+		for _, b := range owners {
+			users.addPair(b, l.routes, l.cluster, l.end())
+		}
 		isRouted[[2]*item{l.cluster, l.hosts}] = true
 	}
 
 	for _, u := range all.uses {
-		if u.hosts != nil && !isRouted[[2]*item{u.cluster, u.hosts}] && (u.cluster.build != nil || u.Origin != deployment.Reference) {
-			add([]*build{u.cluster.build}, u.cluster, u.hosts)
+		isInOneFile := u.cluster.build == nil && u.Origin == deployment.Reference
+		if u.hosts != nil && !isInOneFile && !isRouted[[2]*item{u.cluster, u.hosts}] {
+			users.addPair(u.cluster.build, u.cluster, u.hosts)
 		}
 	}
-	return taken, isShared
+}
+
+// addPair records a pair of a build, which may be nil.
+func (users users) addPair(b *build, ends ...*item) {
+	number := noBuild
+	if b != nil {
+		number = b.number
+	}
+	for _, end := range ends {
+		if users[end.order] == nil {
+			users[end.order] = map[int]bool{}
+		}
+		users[end.order][number] = true
+	}
 }
 
 // build is a Build in an index.

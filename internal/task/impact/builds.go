@@ -42,9 +42,6 @@ func compareBuilds(before, after side.Side, o match.Options) (*result.Report, er
 		}
 	}
 
-	if !c.hasJoined {
-		c.rest[0] = c.rest[0].WithoutServedIn(after.Inventory)
-	}
 	if o.Checkout != nil {
 		o.Checkout = new(*o.Checkout)
 		o.Checkout.Built, o.Checkout.Reported = c.files, c.referenced
@@ -62,7 +59,6 @@ type buildComparison struct {
 	before, after side.Side
 	options       match.Options
 	rest          [2]*workspace.Inventory
-	hasJoined     bool // see joinsOtherInputs
 
 	reports    []*result.Report
 	files      []*workspace.File // of both sides
@@ -224,14 +220,14 @@ func (c *buildComparison) joinsOtherInputs(proxies [2]*workspace.BuiltProxy, sid
 			}
 		}
 		return slices.ContainsFunc(sides[own].Roots(), func(f *workspace.File) bool {
-			return side.IsConfiguration(f) && (read[f.Name] || len(f.Data) > 0 && read[string(f.Data)])
+			return side.IsConfiguration(f) && !proxies[own].IsServed(f.Name) && (read[f.Name] || len(f.Data) > 0 && read[string(f.Data)])
 		})
 	}
 	if !isIn(c.rest[1-own]) || isIn(c.rest[own]) {
 		return false
 	}
 
-	c.rest[own], c.hasJoined = c.rest[own].With(sides[own].Inventory), true
+	c.rest[own] = c.rest[own].With(sides[own].Inventory)
 	return true
 }
 
