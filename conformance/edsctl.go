@@ -69,7 +69,7 @@ func predict(ctx context.Context, o options, dir string, cases []*testCase) erro
 
 // flags say how the files of a group reach a client.
 func flags(o options, dir string, key group) ([]string, error) {
-	args := []string{"validate", "--output", "json", "--client", "all", "--fail-on", "never", "--envoy-version", o.minor()}
+	args := []string{"validate", "--output", "json", "--client", "envoy,grpc-go", "--fail-on", "never", "--envoy-version", o.minor()}
 	switch key.route {
 	case viaBootstrap:
 		return append(args, "--input-shape", "bootstrap"), nil

@@ -42,7 +42,7 @@ func runRoutedGRPC(ctx context.Context, o options, generate func(g *generator, i
 		if err := s.publish(servers.control); err != nil {
 			return outcomes, fmt.Errorf("%s: %w", s.name, err)
 		}
-		got, err := s.compare(ctx, o, "grpc", 10000, func(p probe, out *outcome) error { return p.call(ctx, servers.control, out) })
+		got, err := s.compare(ctx, o, "grpc-go", 10000, func(p probe, out *outcome) error { return p.call(ctx, servers.control, out) })
 		outcomes = append(outcomes, got...)
 		if err != nil {
 			return outcomes, err
