@@ -97,3 +97,34 @@ func GCD[N int | uint32 | uint64](a, b N) N {
 	}
 	return a
 }
+
+// Preferring returns the items that pass a test, or all of them if none does.
+func Preferring[T any](items []T, passes func(T) bool) []T {
+	if some := Where(items, passes); len(some) > 0 {
+		return some
+	}
+	return items
+}
+
+// Every reports whether all items pass a test.
+func Every[T any](items []T, passes func(T) bool) bool {
+	return !slices.ContainsFunc(items, func(item T) bool { return !passes(item) })
+}
+
+// Union returns a, followed by the elements of b that it lacks.
+func Union[T comparable](a, b []T) []T {
+	for _, item := range b {
+		if !slices.Contains(a, item) {
+			a = append(a, item)
+		}
+	}
+	return a
+}
+
+// SumOf adds up a count of each item.
+func SumOf[T any](items []T, count func(T) int64) (n int64) {
+	for _, item := range items {
+		n += count(item)
+	}
+	return n
+}

@@ -15,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/read/hostlist"
 	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
 )
 
 // ListOptions are the flags with which create and sync read a list of hosts.
@@ -47,7 +46,7 @@ func (o *ListOptions) ReadList(ctx context.Context, env *console.Process, name s
 	if err != nil {
 		return nil, false, err
 	}
-	list, isSlices, err = rewrite.ReadList(ListName(name), data, o.Slice)
+	list, isSlices, err = author.ReadList(ListName(name), data, o.Slice)
 	if err != nil {
 		return nil, false, hint.With(err, SliceHint(err)...)
 	}

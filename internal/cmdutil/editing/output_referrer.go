@@ -5,20 +5,20 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/load/referrer"
 )
 
 // FindReaders returns what would use an output file if that had some content. Standard output has none.
-func FindReaders(ctx context.Context, env *console.Process, file string, content []byte) (rewrite.Readers, error) {
+func FindReaders(ctx context.Context, env *console.Process, file string, content []byte) (referrer.Readers, error) {
 	if file == "" {
-		return rewrite.Readers{}, nil
+		return referrer.Readers{}, nil
 	}
 	c, err := fileflags.Configured(ctx, env)
 	if err != nil {
-		return rewrite.Readers{}, err
+		return referrer.Readers{}, err
 	}
 
-	readers, err := rewrite.FindReaders(ctx, file, c, content)
+	readers, err := referrer.FindReaders(ctx, file, c, content)
 	for _, note := range readers.Notes {
 		console.PrintLine(env.Stderr, "note: %s", note.Text)
 	}

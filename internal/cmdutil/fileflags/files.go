@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/internal/engine/standing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -89,7 +90,7 @@ func Configured(ctx context.Context, env *console.Process) (workspace.Config, er
 	}
 
 	settings, err := env.ProjectConfig()
-	return workspace.Config{Input: input.Options{Exclude: settings.Excluded}, PathMap: o.PathMap, Settings: settings, Assertions: workspace.NewAssertions(settings), ExcludedByFlag: o.Excluded()}, err
+	return workspace.Config{Input: input.Options{Exclude: settings.Excluded}, PathMap: o.PathMap, Settings: settings, Assertions: standing.New(settings), ExcludedByFlag: o.Excluded()}, err
 }
 
 func parseGlob(s string) (string, error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/internal/engine/standing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -124,7 +125,7 @@ func (set *Set) ProjectConfig() (workspace.Config, error) {
 
 	excludedByFlag := c.Input.Exclude
 	c.Settings, c.ExcludedByFlag = project, excludedByFlag
-	c.Assertions = workspace.NewAssertions(project)
+	c.Assertions = standing.New(project)
 	c.Input.Exclude = func(name string) bool { return excludedByFlag(name) || project.Excluded(name) }
 	c.Profile = base.Resolve(getenv)
 	c.ProfileFor = func(name string) workspace.Profile {

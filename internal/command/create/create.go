@@ -23,6 +23,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/engine/author/convert"
+	"github.com/edsctl/edsctl/internal/load/referrer"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/hostlist"
@@ -204,7 +205,7 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err != nil { // the target does not support it
 		return exit.WithCode(exit.Findings, fmt.Errorf("create: %w", err))
 	}
-	return o.write(cmd.Context(), env, &creation{c, assignment, t, data, replaced, cmp.Or(readers.Referrer, &rewrite.Referrer{}).AsksFor}, validation)
+	return o.write(cmd.Context(), env, &creation{c, assignment, t, data, replaced, cmp.Or(readers.Referrer, &referrer.Referrer{}).AsksFor}, validation)
 }
 
 // validation returns the options by which the output is judged.

@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/engine/author/convert"
+	"github.com/edsctl/edsctl/internal/load/referrer"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -52,16 +53,16 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape) {
 }
 
 // findReaders returns what would use the output, which may not exist yet, if it had an assignment with a name.
-func (o *createOptions) findReaders(ctx context.Context, env *console.Process, name string) (rewrite.Readers, error) {
+func (o *createOptions) findReaders(ctx context.Context, env *console.Process, name string) (referrer.Readers, error) {
 	bare, err := json.Marshal(map[string]string{"cluster_name": name}) // this shape also reveals a referrer that is a template
 	if err != nil {
-		return rewrite.Readers{}, err
+		return referrer.Readers{}, err
 	}
 	return editing.FindReaders(ctx, env, o.Path(), bare)
 }
 
 // fitReferrer returns the shape to write: the one that Envoy needs if r is not nil and --to-shape is not given, or else shape.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, r *rewrite.Referrer, shape eds.Shape) eds.Shape {
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, r *referrer.Referrer, shape eds.Shape) eds.Shape {
 	if r == nil || shape == r.Shape || cmd.Flags().Changed("to-shape") {
 		return shape
 	}
@@ -76,7 +77,7 @@ type creation struct {
 	target     convert.Target
 	data       []byte
 	replaced   *eds.File // nil if the file is new
-	asksFor    string    // see rewrite.Referrer
+	asksFor    string    // see referrer.Referrer
 }
 
 // spare refuses to replace a file that holds more than create writes.

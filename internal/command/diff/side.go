@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/revision"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/config"
@@ -306,7 +307,7 @@ func (r *diffRun) reviews() bool {
 func (o *diffOptions) isNarrowed() bool { return o.scope != scopeAll || o.name != "" }
 
 func (r *diffRun) isEmpty(s side.Side) bool {
-	if len(s.Assignments) > 0 || slices.ContainsFunc(s.Proxies(), (*workspace.Proxy).HasRoutes) {
+	if len(s.Assignments) > 0 || slices.ContainsFunc(s.Proxies(), (*routing.Proxy).HasRoutes) {
 		return false
 	}
 	return r.scope != scopeAll || !files.HasConfiguration(s)

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/policy"
@@ -46,7 +47,7 @@ func (l *subjectLoader) missedByClusters(inv *workspace.Inventory, simulated []w
 }
 
 // missedByFlows is missedByClusters for some flows of a proxy, whose results show the traffic to an undefined cluster.
-func (l *subjectLoader) missedByFlows(missing []*eds.Resource, p *workspace.Proxy, flows []*route.Flow) error {
+func (l *subjectLoader) missedByFlows(missing []*eds.Resource, p *routing.Proxy, flows []*route.Flow) error {
 	if !l.hasLimits() || len(missing) == 0 {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/istio"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -82,7 +83,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 		return subjects, inv.Assignments, nil
 	case l.Listener != "" && len(listeners) > 0 && !slices.Contains(listeners, l.Listener):
 		return nil, nil, exit.Usagef("--listener: unknown listener %q; available listeners: %s", l.Listener, phrase.List(listeners, phrase.Many))
-	case l.Listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
+	case l.Listener == "" && slices.ContainsFunc(inv.Proxies(), (*routing.Proxy).HasRoutes):
 		return nil, nil, hint.With(errors.New("the input has no routes for user traffic"), "to follow the others, give --listener one of "+phrase.List(listeners, phrase.Many))
 	}
 	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"),
@@ -91,7 +92,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 
 // noteMissingInputs names what the paths lack for some served routes: an assignment whose name differs from its cluster's, or a
 // whole cluster. Another file then stands in for that, and may be an old copy.
-func (l *subjectLoader) noteMissingInputs(inv *workspace.Inventory, p *workspace.Proxy, flows []*route.Flow) {
+func (l *subjectLoader) noteMissingInputs(inv *workspace.Inventory, p *routing.Proxy, flows []*route.Flow) {
 	if p.Bootstrap != nil || !l.inputs.OnlyFiles || len(inv.Sidecars)+len(inv.Built) > 0 {
 		return
 	}
@@ -110,7 +111,7 @@ func (l *subjectLoader) noteMissingInputs(inv *workspace.Inventory, p *workspace
 }
 
 // simulateFlow simulates a flow without the labels that a filter may set. The requests that depend on them are untraced.
-func simulateFlow(p *workspace.Proxy, flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
+func simulateFlow(p *routing.Proxy, flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
 	result, err := p.Simulate(flow, client, o)
 	filterMatters := client == diag.Envoy && o.MetadataMatch == nil && flow.FilterMayChooseSubset()
 	if err != nil || !filterMatters {
@@ -127,7 +128,7 @@ func simulateFlow(p *workspace.Proxy, flow *route.Flow, client diag.Client, o *s
 	return result, nil
 }
 
-func (l *subjectLoader) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
+func (l *subjectLoader) flows(p *routing.Proxy, request *route.Request) ([]*route.Flow, error) {
 	if request == nil {
 		return p.Flows(l.Listener), nil
 	}

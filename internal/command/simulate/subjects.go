@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -102,7 +103,7 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 	}
 
 	shared := l.shared
-	mayHaveRoutes := !l.inputs.OnlyFiles || slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes)
+	mayHaveRoutes := !l.inputs.OnlyFiles || slices.ContainsFunc(inv.Proxies(), (*routing.Proxy).HasRoutes)
 	if !mayHaveRoutes {
 		shared = withoutRouteAdvice(*shared)
 	}

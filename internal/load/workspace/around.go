@@ -48,7 +48,7 @@ func (w *Workspace) aroundOutside(ctx context.Context, names []string, others []
 	s.seekLoaders(names...)
 	s.run(ctx)
 
-	s.found = slices.DeleteFunc(s.found, func(f *File) bool { return b.isKey(f.Name) && slices.ContainsFunc(f.Followed, s.focus.has) })
+	s.found = slices.DeleteFunc(s.found, func(f *File) bool { return b.isKey(f.Name) && slices.ContainsFunc(f.Followed, s.focus.Has) })
 	isLoaded := grouping.Set(withFollowed(s.found), func(name string) string { return name })
 	own := s.readOwn(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return b.isKey(name) && !isLoaded[name] }))
 	s.seekPartners(own)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
@@ -103,4 +104,12 @@ func causeOfAbsence(r *eds.Resource) (p diag.Problem, file string, ok bool) {
 		return r.Problems[0], r.File, true
 	}
 	return diag.Problem{}, "", false
+}
+
+// RelevantUpdateFindings removes the findings of validate.Update that cannot affect the assignment's traffic. A TCP proxy
+// ignores drops, so it does not matter when they arrive.
+func (a *Assignment) RelevantUpdateFindings(findings []diag.Finding) []diag.Finding {
+	return slices.DeleteFunc(findings, func(f diag.Finding) bool {
+		return f.Rule == lint.DropAloneRule && a.Cluster != nil && !a.Deployment.MayGetRequests(a.Cluster.Message.GetName())
+	})
 }

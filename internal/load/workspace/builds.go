@@ -2,24 +2,18 @@ package workspace
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
-
-	"github.com/cespare/xxhash/v2"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/project"
 	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/skim"
-	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // Each kustomization is an environment. This file finds the proxies in their builds, and selects those that concern the inputs.
@@ -32,9 +26,7 @@ type builds struct {
 	named   map[string]bool        // the real paths of the arguments, and of the builds that are declared
 	all     []*kustomize.Build
 	proxies []*BuiltProxy
-	maps    map[*kustomize.Object]*builtMap
-	keys    map[keyPlace]*builtKey
-	inline  map[string][]*builtKey    // by real path
+	index   *buildkeys.Index
 	harmed  map[findingPlace][]string // the builds that have each error
 	reader  *kustomize.Reader
 	groups  map[string]*keyGroup // by signature
@@ -71,15 +63,9 @@ type BuiltProxy struct {
 
 // keyGroup is the keys of a proxy. The builds that have the same ones share it, so that it is loaded once.
 type keyGroup struct {
-	builds                       *builds
-	signature                    string
-	keys                         []*builtKey                  // that are read, even if nothing refers to them
-	byName                       map[string][]*builtKey       // all that a path may mean, from the likeliest ConfigMap
-	byKey                        map[*kustomize.Key]*builtKey // the same, for the keys of containers
-	containers                   []*kustomize.Container       // those of the first build that mount the bootstrap
-	removed                      map[string]bool              // the names of keys that an overlay has removed
-	hasBootstrap, startsDirectly bool
-	served                       *servedFiles // nil if keys has none
+	buildkeys.Set
+	builds *builds
+	served *servedFiles // nil if keys has none
 
 	dirs []string // of the builds that no other includes, or else of all
 	// IsDeployed is unset if only builds that others include have the keys, and the user has named none of them.
@@ -91,7 +77,8 @@ type keyGroup struct {
 
 // findBuilds evaluates the kustomizations of the project. Call serve and selectProxies next.
 func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*input.File) *builds {
-	b := &builds{w: w, inputs: map[string]*input.File{}, maps: map[*kustomize.Object]*builtMap{}, keys: map[keyPlace]*builtKey{}, groups: map[string]*keyGroup{}, isBuilt: map[string]bool{}, inline: map[string][]*builtKey{}}
+	b := &builds{w: w, inputs: map[string]*input.File{}, groups: map[string]*keyGroup{}, isBuilt: map[string]bool{}}
+	b.index = buildkeys.NewIndex(buildkeys.Files{NameOf: b.nameOf, IsExcluded: b.isExcluded, Read: w.readRegular})
 	inputs = slices.DeleteFunc(slices.Clone(inputs), func(in *input.File) bool { return !w.isFileInput(in.Name) })
 
 	b.reader = kustomize.NewReader(kustomize.Options{Tree: w.config.Input.Tree, Checkout: w.checkoutOfBuild, MaxBytes: w.config.Input.MaxBytes})
@@ -106,7 +93,9 @@ func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*inp
 		b.inputs[w.scope.RealPath(in.Name)] = in
 	}
 	for _, build := range b.all {
-		b.addProxies(build)
+		for _, p := range b.index.Proxies(build) {
+			b.addProxy(build, p)
+		}
 	}
 	return b
 }
@@ -148,42 +137,18 @@ func (b *builds) nameOf(realPath string) string {
 	return b.w.relativeName(realPath)
 }
 
-func (b *builds) addProxies(build *kustomize.Build) {
-	maps := b.mapsOf(build)
-	isTaken := map[*builtMap]bool{}
-	for _, m := range maps.all {
-		if !m.hasBootstrap {
-			continue
-		}
-
-		visible := b.around(m, maps)
-		for _, other := range visible {
-			isTaken[other] = true
-		}
-		b.addProxy(build, visible)
-	}
-
-	served := slices.DeleteFunc(slices.Clone(maps.all), func(m *builtMap) bool { return isTaken[m] || !m.hasConfiguration })
-	for _, together := range grouping.By(served, func(m *builtMap) string { return m.Namespace + "/" + m.Affixes }) {
-		b.addProxy(build, together)
-	}
+func (b *builds) isExcluded(realPath string) bool {
+	return b.inputs[realPath] == nil && b.w.isInExcluded(b.nameOf(realPath))
 }
 
-func (b *builds) addProxy(build *kustomize.Build, maps []*builtMap) {
-	g := b.newGroup(build, maps)
-	if known := b.groups[g.signature]; known != nil {
-		g = known
+func (b *builds) addProxy(build *kustomize.Build, p buildkeys.Proxy) {
+	if b.groups[p.Signature] == nil {
+		b.groups[p.Signature] = &keyGroup{Set: p.Set, builds: b}
 	}
-	b.groups[g.signature] = g
-
-	p := &BuiltProxy{Dir: b.dirName(build), Object: maps[0].ID.String(), FirstName: maps[0].FirstID().Name, build: build, keyGroup: g}
-	b.proxies = append(b.proxies, p)
-	for _, m := range maps {
-		if m.hasConfiguration {
-			p.unapplied = append(p.unapplied, m.Unapplied()...)
-		}
-	}
-	p.IsIncluded = !b.isDeployed(build)
+	b.proxies = append(b.proxies, &BuiltProxy{
+		Dir: b.dirName(build), Object: p.Object, FirstName: p.FirstName, IsIncluded: !b.isDeployed(build),
+		build: build, unapplied: p.Unapplied, keyGroup: b.groups[p.Signature],
+	})
 }
 
 // addToGroup tells the keys of a proxy that its build has them.
@@ -208,39 +173,6 @@ func (b *builds) isInput(build *kustomize.Build) bool {
 
 func (b *builds) dirName(build *kustomize.Build) string {
 	return path.Dir(filepath.ToSlash(b.nameOf(build.File)))
-}
-
-func (b *builds) newGroup(build *kustomize.Build, maps []*builtMap) *keyGroup {
-	g := &keyGroup{builds: b, byName: map[string][]*builtKey{}, byKey: map[*kustomize.Key]*builtKey{}}
-	g.containers, g.hasBootstrap, g.startsDirectly = maps[0].containers, maps[0].hasBootstrap, maps[0].startsDirectly()
-	g.removed = grouping.Set(build.Removed, func(key *kustomize.Key) string { return key.Name })
-
-	var signature strings.Builder
-	for _, m := range maps {
-		for _, key := range m.keys {
-			g.byName[key.Name] = append(g.byName[key.Name], key)
-			g.byKey[m.Key(key.Name)] = key
-			if m.hasConfiguration {
-				g.keys = append(g.keys, key)
-			}
-			fmt.Fprintln(&signature, key.Name, key.File, key.Span.Start)
-		}
-		signature.WriteString("\n")
-	}
-
-	for _, c := range g.containers {
-		file, isDirect := bootstrapPath(c)
-		fmt.Fprintln(&signature, c.Name, file, isDirect)
-		for _, v := range c.Volumes {
-			fmt.Fprintln(&signature, v.Path, v.IsKnown)
-			for _, mount := range v.Mounts {
-				fmt.Fprintln(&signature, mount.Path, mount.Key, slices.Index(maps, b.maps[mount.Object]))
-			}
-		}
-	}
-
-	g.signature = signature.String()
-	return g
 }
 
 // selectProxies loads the proxies that may use an input, and selects those that do.
@@ -278,9 +210,9 @@ func (b *builds) selectProxies(ctx context.Context) {
 
 // mayUse reports whether an input is a key, or has the name of a file that a key refers to.
 func (g *keyGroup) mayUse(baseNames map[string]bool) bool {
-	for _, keys := range append(slices.Collect(maps.Values(g.byName)), g.keys) {
+	for _, keys := range append(slices.Collect(maps.Values(g.ByName)), g.Keys) {
 		for _, key := range keys {
-			refersToInput := slices.ContainsFunc(key.references, func(file string) bool { return baseNames[path.Base(file)] && g.byName[path.Base(file)] == nil })
+			refersToInput := slices.ContainsFunc(key.References, func(file string) bool { return baseNames[path.Base(file)] && g.ByName[path.Base(file)] == nil })
 			if g.builds.inputs[key.File] != nil || refersToInput {
 				return true
 			}
@@ -297,60 +229,4 @@ func (b *builds) selected() (groups []*keyGroup) {
 		}
 	}
 	return grouping.Distinct(groups)
-}
-
-// builtKey is a key with what its text shows at a glance. It has no nodes, so that goroutines can share it.
-type builtKey struct {
-	Name, File string // the real path
-	Span       diag.Span
-	file       string // as reports name it
-	form       kustomize.Form
-	within     diag.Position // see eds.Key
-	text       []byte        // unless it is a whole file
-	digest     uint64
-
-	isConfiguration, isBootstrap bool
-	asksServer                   bool
-	references                   []string // the paths in it
-}
-
-type keyPlace struct {
-	name, file string
-	start      diag.Position
-}
-
-var (
-	serverKey     = lazy.Regexp(`\b(ads|self|api_config_source|apiConfigSource)["']?\s*:`)
-	referencedKey = lazy.Regexp(`\s#.*|^#.*|\bpath["']?\s*:\s*["']?([^\s"',}]+)`)
-)
-
-func (b *builds) keyOf(key *kustomize.Key) *builtKey {
-	place := keyPlace{key.Name, key.File, key.Span.Start}
-	if known := b.keys[place]; known != nil {
-		return known
-	}
-
-	k := &builtKey{Name: key.Name, File: key.File, Span: key.Span, file: b.nameOf(key.File), form: key.Form}
-	b.keys[place] = k
-	text := b.textOf(k, key)
-	k.digest = xxhash.Sum64(text)
-	if k.form == kustomize.Inline || k.form == kustomize.Literal {
-		k.text = text
-		b.inline[k.File] = append(b.inline[k.File], k)
-	}
-	if key.Replaces != nil {
-		b.keyOf(key.Replaces)
-	}
-
-	k.isConfiguration = MentionsEnvoy(text) || skim.ContainsAny(text, "cluster_name", "clusterName")
-	k.isBootstrap = skim.HasBootstrap(text)
-	k.asksServer = k.isConfiguration && serverKey().Match(text)
-	if skim.MayReference(k.Name, text) {
-		for _, match := range referencedKey().FindAllSubmatch(text, -1) {
-			if len(match[1]) > 0 { // the others are comments
-				k.references = append(k.references, string(match[1]))
-			}
-		}
-	}
-	return k
 }

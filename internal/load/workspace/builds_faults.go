@@ -9,8 +9,10 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/rendering"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -95,21 +97,21 @@ func (b *builds) faults(files []*File) (faults []BuildFault) {
 // faultsOfRendering returns the files that the workloads in the output of a command lack. Its keys are linked by their names.
 func (b *builds) faultsOfRendering(f *File) []BuildFault {
 	out := f.Rendering
-	if !bytes.Contains(out.Data, []byte("volumeMounts")) || !MentionsEnvoy(out.Data) {
+	if !bytes.Contains(out.Data, []byte("volumeMounts")) || !skim.MentionsEnvoy(out.Data) {
 		return nil
 	}
 
 	build, fault := b.reader.Rendered(out.Name, out.Data), BuildFault{Dir: out.Name, IsDeployed: true}
 	missing := slices.Collect(maps.Values(f.missingFiles()))
-	built := b.mapsOf(build)
+	proxies := b.index.Proxies(build)
 	faults := b.absentBootstraps(build, fault)
-	for _, m := range built.all {
-		if !m.hasBootstrap || len(m.containers) == 0 {
+	for _, p := range proxies {
+		if !p.HasBootstrap || len(p.Containers) == 0 {
 			continue
 		}
-		for file, why := range b.newGroup(build, b.around(m, built)).absentFiles(missing) {
+		for file, why := range p.AbsentFiles(missing) {
 			if _, isMapped := b.w.mapPath(file); !isMapped {
-				faults = append(faults, b.faultAt(m.containers[0].Place, fault, ruleNoBootstrap, absentMessage(file, why), hintAbsent)...)
+				faults = append(faults, b.faultAt(p.Containers[0].Place, fault, ruleNoBootstrap, buildkeys.AbsentMessage(file, why), hintAbsent)...)
 			}
 		}
 	}
@@ -119,23 +121,13 @@ func (b *builds) faultsOfRendering(f *File) []BuildFault {
 func (b *builds) absentBootstraps(build *kustomize.Build, fault BuildFault) (faults []BuildFault) {
 	for _, o := range build.Objects {
 		for _, c := range o.Containers {
-			if file, why := b.absentBootstrap(c); why != "" {
+			if file, why := b.index.AbsentBootstrap(c); why != "" {
 				message := fmt.Sprintf("%s %s starts Envoy from %q, but %s", o.Kind, o.FirstID().Name, file, why)
 				faults = append(faults, b.faultAt(c.Place, fault, ruleNoBootstrap, message, "mount the bootstrap at that path, or correct the argument")...)
 			}
 		}
 	}
 	return faults
-}
-
-// absentBootstrap returns the path from which a container starts Envoy, and why it is certain to lack that file, or "".
-func (b *builds) absentBootstrap(c *kustomize.Container) (file, why string) {
-	file, isDirect := bootstrapPath(c)
-	if file == "" {
-		return "", ""
-	}
-	hasBootstrap := slices.ContainsFunc(c.Offered, func(o *kustomize.Object) bool { return b.maps[o].hasBootstrap })
-	return file, absence(c, file, isDirect && hasBootstrap)
 }
 
 // faultAt completes a fault, unless its rule is off. It is an error, unless the settings give the rule a level.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -143,7 +144,7 @@ func (g *keyGroup) ownErrors(ctx context.Context) map[findingPlace]bool {
 	}
 
 	g.loaded.ownErrors = map[findingPlace]bool{}
-	s, files := g.read(ctx, func(key *builtKey) bool { return key.isConfiguration }, true)
+	s, files := g.read(ctx, func(key *buildkeys.Key) bool { return key.IsConfiguration }, true)
 	s.w.chooseClients(files, nil, nil)
 	for _, f := range files {
 		Link([]*File{f})

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/skim"
 )
@@ -17,10 +18,10 @@ import (
 func (b *builds) markKeys() {
 	b.isKeyOnly, b.mayBeServed = map[string]bool{}, map[string]bool{}
 	for _, p := range b.proxies {
-		for _, key := range p.keys {
-			if !p.served.has(key.file) {
-				b.mayBeServed[key.File] = b.mayBeServed[key.File] || !p.IsIncluded && !p.hasBootstrap
-				b.isKeyOnly[key.File] = (b.isKeyOnly[key.File] || key.isConfiguration) && !b.mayBeServed[key.File]
+		for _, key := range p.Keys {
+			if !p.served.has(key.Shown) {
+				b.mayBeServed[key.File] = b.mayBeServed[key.File] || !p.IsIncluded && !p.HasBootstrap
+				b.isKeyOnly[key.File] = (b.isKeyOnly[key.File] || key.IsConfiguration) && !b.mayBeServed[key.File]
 			}
 		}
 	}
@@ -35,8 +36,8 @@ func (b *builds) markBuilt() {
 	b.markKeys()
 	b.isOpen = map[string]bool{}
 	for _, p := range b.proxies {
-		keys := grouping.Where(p.keys, func(key *builtKey) bool { return key.isConfiguration })
-		if !p.IsIncluded && len(keys) == 1 && keys[0].asksServer {
+		keys := grouping.Where(p.Keys, func(key *buildkeys.Key) bool { return key.IsConfiguration })
+		if !p.IsIncluded && len(keys) == 1 && keys[0].AsksServer {
 			b.isOpen[keys[0].File] = true
 		}
 	}
@@ -60,13 +61,13 @@ func (b *builds) isClosed(name string) bool {
 
 // IsRedundant reports whether the files are all in one directory and linked elsewhere, so that the build shows nothing more.
 func (g *keyGroup) IsRedundant() bool {
-	if g.hasBootstrap || g.loaded == nil {
+	if g.HasBootstrap || g.loaded == nil {
 		return false
 	}
-	isApart := func(key *builtKey) bool {
-		return key.isConfiguration && !g.builds.isExclusive[key.File] && (g.builds.isBuilt[key.file] || path.Dir(key.file) != path.Dir(g.keys[0].file))
+	isApart := func(key *buildkeys.Key) bool {
+		return key.IsConfiguration && !g.builds.isExclusive[key.File] && (g.builds.isBuilt[key.Shown] || path.Dir(key.Shown) != path.Dir(g.Keys[0].Shown))
 	}
-	return !slices.ContainsFunc(g.keys, isApart)
+	return !slices.ContainsFunc(g.Keys, isApart)
 }
 
 // keepComparable has both sides of a comparison read a served file among their other inputs too, if the builds take different parts

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
@@ -40,7 +41,7 @@ type keySource struct {
 	isAlone bool
 
 	mu       sync.Mutex
-	followed map[*builtKey]bool
+	followed map[*buildkeys.Key]bool
 	texts    memo[[]byte]
 }
 
@@ -50,20 +51,20 @@ func (g *keyGroup) load(ctx context.Context) *loadedGroup {
 	}
 
 	// A key that another refers to is read with that one. Only a bootstrap shows which those are.
-	isRoot := func(key *builtKey) bool { return key.isBootstrap }
+	isRoot := func(key *buildkeys.Key) bool { return key.IsBootstrap }
 	s, files := g.read(ctx, isRoot, false)
 	for range 2 { // the second time for the keys to which the others refer
 		earlier := s
-		isRoot := func(key *builtKey) bool { return key.isBootstrap || key.isConfiguration && !earlier.followed[key] }
+		isRoot := func(key *buildkeys.Key) bool { return key.IsBootstrap || key.IsConfiguration && !earlier.followed[key] }
 		if !maps.EqualFunc(s.roots, g.inlineKeys(isRoot), slices.Equal) {
 			s, files = g.read(ctx, isRoot, false)
 		}
 	}
 
 	l := &loadedGroup{workspace: s.w, files: files, isInline: map[string]bool{}}
-	for _, keys := range g.byName {
+	for _, keys := range g.ByName {
 		for _, key := range keys {
-			l.isInline[key.file] = l.isInline[key.file] || key.form == kustomize.Inline || key.form == kustomize.Literal
+			l.isInline[key.Shown] = l.isInline[key.Shown] || key.Form == kustomize.Inline || key.Form == kustomize.Literal
 		}
 	}
 	for _, f := range files {
@@ -90,24 +91,20 @@ func (g *keyGroup) load(ctx context.Context) *loadedGroup {
 }
 
 // inlineKeys returns those that pass a test, by their files.
-func (g *keyGroup) inlineKeys(test func(*builtKey) bool) map[string][]eds.Key {
+func (g *keyGroup) inlineKeys(test func(*buildkeys.Key) bool) map[string][]eds.Key {
 	byFile := map[string][]eds.Key{}
-	for _, key := range g.keys {
-		if key.form == kustomize.Inline && test(key) {
-			byFile[key.file] = append(byFile[key.file], key.inline())
+	for _, key := range g.Keys {
+		if key.Form == kustomize.Inline && test(key) {
+			byFile[key.Shown] = append(byFile[key.Shown], key.Inline())
 		}
 	}
 	return byFile
 }
 
-func (k *builtKey) inline() eds.Key {
-	return eds.Key{Name: k.Name, File: k.file, Start: k.Span.Start, Within: k.within}
-}
-
 // read reads the whole files of a group, and the inline keys that pass a test.
-func (g *keyGroup) read(ctx context.Context, isRoot func(*builtKey) bool, isAlone bool) (*keySource, []*File) {
+func (g *keyGroup) read(ctx context.Context, isRoot func(*buildkeys.Key) bool, isAlone bool) (*keySource, []*File) {
 	outer := g.builds.w
-	s := &keySource{keyGroup: g, w: outer.derive(), roots: g.inlineKeys(isRoot), isAlone: isAlone, followed: map[*builtKey]bool{}}
+	s := &keySource{keyGroup: g, w: outer.derive(), roots: g.inlineKeys(isRoot), isAlone: isAlone, followed: map[*buildkeys.Key]bool{}}
 	s.w.keys = s
 	s.w.clusters, s.w.clusterDeployments, s.w.clusterFiles = outer.clusters, outer.clusterDeployments, outer.clusterFiles
 	s.w.config.ParsedOnce = nil
@@ -116,30 +113,30 @@ func (g *keyGroup) read(ctx context.Context, isRoot func(*builtKey) bool, isAlon
 	var inputs []*input.File
 	var unreadable []*File
 	isAdded := map[string]bool{}
-	for _, key := range g.keys {
+	for _, key := range g.Keys {
 		in := g.builds.inputs[key.File]
-		isFile := key.form == kustomize.WholeFile && (key.isConfiguration || hasConfigExtension(key.file))
-		isRead := isFile || s.roots[key.file] != nil && key.form == kustomize.Inline || key.form == kustomize.Literal && key.isBootstrap
-		if !isRead || isAdded[key.file] {
+		isFile := key.Form == kustomize.WholeFile && (key.IsConfiguration || hasConfigExtension(key.Shown))
+		isRead := isFile || s.roots[key.Shown] != nil && key.Form == kustomize.Inline || key.Form == kustomize.Literal && key.IsBootstrap
+		if !isRead || isAdded[key.Shown] {
 			continue
 		}
-		isAdded[key.file] = true
+		isAdded[key.Shown] = true
 
 		text, err := s.textOf(key)
 		if err != nil {
-			unreadable = append(unreadable, outer.failed(key.file, false, err))
+			unreadable = append(unreadable, outer.failed(key.Shown, false, err))
 			continue
 		}
-		file := input.InMemory(key.file, text)
-		file.Named = isFile && key.isConfiguration && in != nil && in.Named && !isAlone
+		file := input.InMemory(key.Shown, text)
+		file.Named = isFile && key.IsConfiguration && in != nil && in.Named && !isAlone
 		inputs = append(inputs, file)
 	}
 	return s, append(s.w.readAll(ctx, inputs), unreadable...)
 }
 
-func (s *keySource) textOf(key *builtKey) ([]byte, error) {
-	if key.form == kustomize.Literal {
-		return key.text, nil
+func (s *keySource) textOf(key *buildkeys.Key) ([]byte, error) {
+	if key.Form == kustomize.Literal {
+		return key.Text, nil
 	}
 	return s.w.readRegular(key.File)
 }
@@ -150,23 +147,23 @@ func (s *keySource) KeysIn(file string) ([]eds.Key, bool) { return s.roots[file]
 // Follow implements eds.KeySource.
 func (s *keySource) Follow(written string) (eds.Key, []byte, bool) {
 	key, _ := s.resolve(written)
-	if key == nil || key.form != kustomize.Inline {
+	if key == nil || key.Form != kustomize.Inline {
 		return eds.Key{}, nil, false
 	}
 
 	s.mu.Lock()
 	s.followed[key] = true
 	s.mu.Unlock()
-	text := s.texts.get(key.file, func() []byte {
+	text := s.texts.get(key.Shown, func() []byte {
 		text, _ := s.textOf(key) // the key is then not found in it
-		return s.w.fillReferenced(key.file, s.w.prepare(key.file, text), false)
+		return s.w.fillReferenced(key.Shown, s.w.prepare(key.Shown, text), false)
 	})
-	return key.inline(), text, true
+	return key.Inline(), text, true
 }
 
 // resolve returns the key that a path means: the one that is mounted there, or else one with its name. isKnown is false if the
 // file may come from somewhere else, such as the image.
-func (s *keySource) resolve(written string) (key *builtKey, isKnown bool) {
+func (s *keySource) resolve(written string) (key *buildkeys.Key, isKnown bool) {
 	if s.isAlone {
 		return nil, true
 	}
@@ -175,13 +172,13 @@ func (s *keySource) resolve(written string) (key *builtKey, isKnown bool) {
 	}
 
 	clean := path.Clean(filepath.ToSlash(written))
-	if key, whyAbsent := s.find(clean); key != nil || whyAbsent != "" {
+	if key, whyAbsent := s.Find(clean); key != nil || whyAbsent != "" {
 		return key, true
 	}
-	if keys := s.byName[path.Base(clean)]; len(keys) > 0 {
+	if keys := s.ByName[path.Base(clean)]; len(keys) > 0 {
 		return keys[0], true
 	}
-	return nil, s.removed[path.Base(clean)]
+	return nil, s.Removed[path.Base(clean)]
 }
 
 // Absence says why the proxy of a build is certain to have no file at a path. It returns "" if it may have one.
@@ -189,8 +186,8 @@ func (w *Workspace) Absence(written string) string {
 	if _, isMapped := w.mapPath(written); isMapped || w.keys == nil {
 		return ""
 	}
-	if _, why := w.keys.find(written); why != "" {
-		return absentMessage(written, why)
+	if _, why := w.keys.Find(written); why != "" {
+		return buildkeys.AbsentMessage(written, why)
 	}
 	return ""
 }
@@ -199,30 +196,30 @@ func (w *Workspace) Absence(written string) string {
 func (s *keySource) readReferenced(written string) (name string, text []byte, isKnown bool, err error) {
 	key, isKnown := s.resolve(written)
 	switch {
-	case key == nil || key.form == kustomize.Unknown:
+	case key == nil || key.Form == kustomize.Unknown:
 		return written, nil, isKnown, fs.ErrNotExist
-	case key.form == kustomize.Inline:
-		return key.file, key.text, true, nil
+	case key.Form == kustomize.Inline:
+		return key.Shown, key.Text, true, nil
 	}
 
 	text, err = s.textOf(key)
-	return key.file, text, true, err
+	return key.Shown, text, true, err
 }
 
 // findTemplate is Workspace.findTemplate within a build: a key that a container fills in, or the source of a generated file.
 func (s *keySource) findTemplate(written string) (name string, text []byte, isKnown bool) {
 	key, isKnown := s.resolve(written)
-	if key != nil && key.form == kustomize.Unknown {
-		if templates := s.w.templatesIn(path.Dir(key.file))[key.Name]; len(templates) == 1 && s.w.isInside(key.file, templates[0]) {
+	if key != nil && key.Form == kustomize.Unknown {
+		if templates := s.w.templatesIn(path.Dir(key.Shown))[key.Name]; len(templates) == 1 && s.w.isInside(key.Shown, templates[0]) {
 			text, _ = s.w.readRegular(templates[0])
 			return templates[0], text, true
 		}
 	}
 
-	for _, key := range s.keys {
-		if output, isTemplate := placeholder.RenderedName(key.Name); isTemplate && output == path.Base(written) && key.form == kustomize.WholeFile && !s.isAlone {
+	for _, key := range s.Keys {
+		if output, isTemplate := placeholder.RenderedName(key.Name); isTemplate && output == path.Base(written) && key.Form == kustomize.WholeFile && !s.isAlone {
 			text, _ = s.textOf(key)
-			return key.file, text, true
+			return key.Shown, text, true
 		}
 	}
 	return "", nil, isKnown

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/load/project"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -74,11 +75,13 @@ func (w *Workspace) mayBeServed(inputs []*input.File) bool {
 // needsMore reports whether a proxy asks a server, or names a file that may come from outside its build.
 func (g *keyGroup) needsMore() bool {
 	isElsewhere := func(file string) bool {
-		key, whyAbsent := g.find(file)
-		return hasConfigExtension(file) && key == nil && whyAbsent == "" && g.byName[path.Base(file)] == nil
+		key, whyAbsent := g.Find(file)
+		return hasConfigExtension(file) && key == nil && whyAbsent == "" && g.ByName[path.Base(file)] == nil
 	}
-	asks := func(key *builtKey) bool { return key.asksServer || slices.ContainsFunc(key.references, isElsewhere) }
-	return g.hasBootstrap && slices.ContainsFunc(g.keys, asks)
+	asks := func(key *buildkeys.Key) bool {
+		return key.AsksServer || slices.ContainsFunc(key.References, isElsewhere)
+	}
+	return g.HasBootstrap && slices.ContainsFunc(g.Keys, asks)
 }
 
 // serve adds the served files to the deployed proxies. earlier has the builds of the old side of a comparison, or is nil.
@@ -172,18 +175,18 @@ func (b *builds) withServed(p *BuiltProxy, served plan.Served) *keyGroup {
 	if len(served.Files) == 0 {
 		return p.keyGroup
 	}
-	signature := fmt.Sprint(p.signature, served)
+	signature := fmt.Sprint(p.Signature, served)
 	if known := b.groups[signature]; known != nil {
 		return known
 	}
 
 	g := new(*p.keyGroup)
-	g.signature, g.loaded, g.keys = signature, nil, slices.Clone(g.keys)
+	g.Signature, g.loaded, g.Keys = signature, nil, slices.Clone(g.Keys)
 	g.served = &servedFiles{kustomization: b.nameOf(p.build.File), names: map[string]bool{}, foreign: b.spotsOf(served.Foreign)}
 	for _, name := range served.Files {
-		key := b.keyOf(&kustomize.Key{Name: path.Base(name), Place: kustomize.Place{File: b.w.scope.RealPath(name)}, Form: kustomize.WholeFile})
-		g.keys = append(g.keys, key)
-		g.served.names[key.file] = true
+		key := b.index.KeyOf(&kustomize.Key{Name: path.Base(name), Place: kustomize.Place{File: b.w.scope.RealPath(name)}, Form: kustomize.WholeFile})
+		g.Keys = append(g.Keys, key)
+		g.served.names[key.Shown] = true
 	}
 
 	b.groups[signature] = g

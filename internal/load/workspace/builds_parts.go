@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"hash/fnv"
 	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -52,10 +51,10 @@ func (b *builds) withoutKeys(ctx context.Context, in *input.File) *File {
 	f := b.w.Read(ctx, in)
 	b.w.scanManifest(f)
 
-	keys := b.inline[b.w.scope.RealPath(in.Name)]
+	keys := b.index.Inline[b.w.scope.RealPath(in.Name)]
 	isOther := func(doc *document.Document) bool {
 		span := doc.Host().Span()
-		return !slices.ContainsFunc(keys, func(key *builtKey) bool {
+		return !slices.ContainsFunc(keys, func(key *buildkeys.Key) bool {
 			return span.Start.Line <= key.Span.End.Line && key.Span.Start.Line <= span.End.Line
 		})
 	}
@@ -215,22 +214,7 @@ func (p *BuiltProxy) HasOwnError(file string) bool {
 }
 
 // Identity is equal for the proxies of one version that have the same keys.
-func (p *BuiltProxy) Identity() string { return p.signature }
-
-// Digest is equal for two proxies whose configuration has the same text, wherever it is, and lacks the same files.
-func (p *BuiltProxy) Digest() uint64 {
-	hash := fnv.New64a()
-	for _, key := range p.keys {
-		if key.isConfiguration {
-			_, _ = fmt.Fprintln(hash, key.Name, key.digest)
-		}
-		for _, file := range key.references {
-			_, whyAbsent := p.find(file)
-			_, _ = fmt.Fprint(hash, whyAbsent)
-		}
-	}
-	return hash.Sum64()
-}
+func (p *BuiltProxy) Identity() string { return p.Signature }
 
 // IsUnknown reports whether the build in a directory lacks objects because a kustomization does not parse.
 func (inv *Inventory) IsUnknown(dir string) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/load/clientsigns"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/internal/read/skim"
@@ -78,7 +79,7 @@ func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]
 	}
 
 	for dir, members := range w.groupByCircle(all, circles) {
-		var signs *clientSigns
+		var signs *clientsigns.Signs
 		for _, f := range members {
 			if !isUndecided(f) {
 				continue
@@ -86,16 +87,16 @@ func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]
 			if signs == nil {
 				signs = w.signsOfDirectory(dir, members)
 			}
-			if !f.Profile.HasDefaultClient && !signs.areMixed() {
+			if !f.Profile.HasDefaultClient && !signs.AreMixed() {
 				continue
 			}
 			f.signs = signs
 			switch {
-			case signs.areMixed():
+			case signs.AreMixed():
 				f.Profile.Validation.Clients = []diag.Client{diag.Envoy}
-				signs.addGRPC(f)
-			case !signs.chooseGRPC():
-			case signs.suggestEnvoyToo(f):
+				signs.AddGRPC(f.forSigns())
+			case !signs.ChooseGRPC():
+			case signs.SuggestEnvoyToo(f.forSigns()):
 				f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
 				f.Profile.Validation.MayNotBeForGRPC = true
 			default:
@@ -155,18 +156,18 @@ func (w *Workspace) isInTree(f *File) bool {
 }
 
 // signsOfDirectory examines a directory once. known are those of its files that have been read.
-func (w *Workspace) signsOfDirectory(dir string, known []*File) *clientSigns {
+func (w *Workspace) signsOfDirectory(dir string, known []*File) *clientsigns.Signs {
 	if signs, isExamined := w.clientSigns.Load(dir); isExamined {
-		return signs.(*clientSigns)
+		return signs.(*clientsigns.Signs)
 	}
 
-	signs := findClientSigns(known)
+	signs := clientsigns.Find(grouping.Map(known, (*File).forSigns))
 	switch {
 	case w.config.External[known[0].Name] != nil: // a live source was asked as Envoy
-		signs.envoy = known[0].Name
-	case w.isInTree(known[0]) && (!signs.hasProxy || signs.apiListener != ""):
-		if others := w.readSiblings(known, signs.apiListener != ""); len(others) > 0 {
-			signs = findClientSigns(slices.Concat(known, others))
+		signs.Envoy = known[0].Name
+	case w.isInTree(known[0]) && (!signs.HasProxy || signs.APIListener != ""):
+		if others := w.readSiblings(known, signs.APIListener != ""); len(others) > 0 {
+			signs = clientsigns.Find(grouping.Map(slices.Concat(known, others), (*File).forSigns))
 		}
 	}
 	w.clientSigns.Store(dir, signs)
@@ -249,4 +250,9 @@ func ClientsByFile(files []*File) map[string][]diag.Client {
 		}
 	}
 	return clients
+}
+
+func (f *File) forSigns() clientsigns.File {
+	isBootstrapTemplate := f.Unevaluated() && skim.ContainsAny(f.Data, "static_resources", "dynamic_resources")
+	return clientsigns.File{File: f.File, Options: &f.Profile.Validation, IsBootstrapTemplate: isBootstrapTemplate}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/internal/load/clientsigns"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -22,7 +23,7 @@ func ClientNotes(files ...*File) diag.Notes { return clientNotes(files, nil) }
 
 // CheckedClientNotes is ClientNotes for the directories of some of an inventory's files. It adds what Envoy would reject there.
 func (inv *Inventory) CheckedClientNotes(files []*File) diag.Notes {
-	directories := grouping.Set(files, func(f *File) *clientSigns { return f.signs })
+	directories := grouping.Set(files, func(f *File) *clientsigns.Signs { return f.signs })
 	var judged []validate.Resource
 	for _, f := range inv.Files {
 		if directories[f.signs] && f.isInferredGRPC() && !f.isForEnvoyToo() && !f.Referenced {
@@ -32,7 +33,7 @@ func (inv *Inventory) CheckedClientNotes(files []*File) diag.Notes {
 	return clientNotes(files, judged)
 }
 
-func (f *File) isInferredGRPC() bool { return f.signs != nil && f.signs.chooseGRPC() }
+func (f *File) isInferredGRPC() bool { return f.signs != nil && f.signs.ChooseGRPC() }
 
 func (f *File) isForEnvoyToo() bool {
 	return f.isInferredGRPC() && len(f.Profile.Validation.Clients) > 1
@@ -44,13 +45,13 @@ func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
 	for _, f := range files {
 		switch {
 		case f.isForEnvoyToo():
-			used = append(used, f.signs.apiListener)
+			used = append(used, f.signs.APIListener)
 			forBoth = append(forBoth, f.Name)
 		case f.isInferredGRPC():
-			used = append(used, f.signs.apiListener)
-		case f.signs != nil && f.signs.areMixed():
+			used = append(used, f.signs.APIListener)
+		case f.signs != nil && f.signs.AreMixed():
 			const format = "the client is Envoy, because of %s, and also gRPC for what the API listener in %s leads to; use --client to choose one"
-			notes.Add(diag.Notef(codeClientInferred, format, f.signs.envoy, f.signs.apiListener))
+			notes.Add(diag.Notef(codeClientInferred, format, f.signs.Envoy, f.signs.APIListener))
 		}
 	}
 	list := func(names []string) string { return phrase.List(grouping.Distinct(names), phrase.Few) }

@@ -63,7 +63,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 		if _, ok := placeholder.RenderedName(file.Name); ok {
 			ignoreExtension(loaded)
 		}
-		w.applyNodeOptions(loaded, data)
+		w.nodes.Apply(loaded, data)
 
 		w.clusterFiles = append(w.clusterFiles, loaded.FollowedDocs...)
 		all = append(all, loaded)
@@ -279,4 +279,12 @@ func ReadsOtherFile(r *eds.Resource, name string) bool {
 	}
 	named, err := os.Stat(name)
 	return err == nil && !os.SameFile(read, named)
+}
+
+// GivenClusters returns the entries of the clusters in Config.ClusterFile, sorted by the names that they ask for.
+func (w *Workspace) GivenClusters() (entries []*eds.Resource) {
+	for _, name := range slices.Sorted(maps.Keys(w.clusters)) {
+		entries = append(entries, w.clusters[name]...)
+	}
+	return entries
 }

@@ -9,19 +9,18 @@
 //     - The loader: read_*.go, load.go, references*.go, confine.go, stand_in.go, misshapen.go and manifest_*.go.
 //     - What is no plain configuration: captured.go, logs.go, generator.go, client_status.go and unrelated.go.
 //     - Placeholders: variables.go and template*.go.
-//     - Facts from outside a file: cluster*.go for --cluster, and node.go for Envoy's command line.
+//     - Facts from outside a file: cluster.go for --cluster.
 //     - The keys of Kustomize builds, each proxy of which is an environment: builds*.go. The planner adds what it lacks.
 //  3. Translate adds what istiod generates: istio.go, environments.go and kustomize.go.
-//  4. Search decodes the neighbours, which are the other files of the project that can affect the links: loading.go, search.go,
-//     focus.go and partner_templates.go. left_out.go names those that it could not use. comparison.go does this for two sides, and
+//  4. Search decodes the neighbours, which are the other files of the project that can affect the links: loading.go, search.go
+//     and partner_templates.go. left_out.go names those that it could not use. comparison.go does this for two sides, and
 //     around.go for a file that is about to be written.
 //  5. Link has package plan pair the resources, and narrows the result to the user's paths: link.go, selection*.go, asides.go,
 //     empty_lists.go and responses.go. directory*.go checks the names that found no partner, and client*.go chooses between Envoy
 //     and gRPC.
 //  6. The result has one of three forms:
-//     - Findings: validate.go, findings.go and names.go.
-//     - Resources to simulate or compare: inventory.go, assignment*.go, proxy.go, missing.go, rejections.go, copies.go and
-//     file_kind.go.
+//     - Findings: validate.go, findings.go, assertions.go and names.go.
+//     - Resources to simulate or compare: inventory.go, assignment.go, proxies.go, copies.go and file_kind.go.
 //     - Files to edit: editable*.go and uses.go.
 //
 // The remaining files make the notes and errors that go with a result: config_notes.go, pairs.go, path_errors.go, settings.go,

@@ -9,30 +9,31 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/istio"
+	"github.com/edsctl/edsctl/internal/load/meshgroup"
 	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// This file decides which objects are translated together.
+// This file translates the objects of each environment.
 
 // Environment is one imaginary cluster: the plain files, and some of the renderings.
 type Environment struct {
-	// Name is empty if the input has only one environment.
-	Name string
+	*meshgroup.Group
 	// Translation is nil if there are no objects or their translation failed.
 	Translation *istio.Translation
-	// Incomplete is set if one of its renderings could not be made, which only the old side of a comparison tolerates.
-	Incomplete bool
 
-	outputs   rendering.Outputs
 	generated []*File // one for each sidecar
 	notes     diag.Notes
 	err       error
+}
+
+func (w *Workspace) environments() []*Environment {
+	groups := meshgroup.Of(w.config.Renderings, w.config.OtherRenderings, w.scan)
+	return grouping.Map(groups, func(g *meshgroup.Group) *Environment { return &Environment{Group: g} })
 }
 
 // Sidecars returns the callers of the environment.
@@ -41,111 +42,6 @@ func (e *Environment) Sidecars() []*istio.Sidecar {
 		return nil
 	}
 	return e.Translation.Sidecars
-}
-
-// environments groups the renderings. Each group takes as many as fit together, and prefers those that no earlier group has.
-func (w *Workspace) environments() []*Environment {
-	units := inseparableUnits(w.config.Renderings)
-	exclude := w.exclusions()
-
-	var all []*Environment
-	var placed []rendering.Outputs
-	for len(units) > 0 || len(all) == 0 {
-		e := &Environment{}
-		candidates := slices.Concat(units, placed)
-		units = nil
-		for i, unit := range candidates {
-			fits := !slices.ContainsFunc(unit, func(a *rendering.Output) bool {
-				return slices.ContainsFunc(e.outputs, func(b *rendering.Output) bool { return exclude(a, b) })
-			})
-			isNew := !slices.ContainsFunc(placed, func(other rendering.Outputs) bool { return other[0] == unit[0] })
-			if fits {
-				e.outputs = append(e.outputs, unit...)
-			}
-			switch {
-			case isNew && fits:
-				placed = append(placed, candidates[i])
-			case isNew:
-				units = append(units, unit)
-			}
-		}
-		all = append(all, e)
-	}
-
-	nameEnvironments(all)
-	return all
-}
-
-// inseparableUnits groups the renderings that have the same name of an environment. One without a name is a unit of its own.
-func inseparableUnits(outputs rendering.Outputs) (units []rendering.Outputs) {
-	for _, out := range outputs {
-		i := slices.IndexFunc(units, func(unit rendering.Outputs) bool { return unit[0].Environment == out.Environment })
-		if i < 0 || out.Environment == "" {
-			i = len(units)
-			units = append(units, nil)
-		}
-		units[i] = append(units[i], out)
-	}
-	return units
-}
-
-// exclusions returns a function that reports whether two renderings belong to different environments. It also goes by the other
-// side of a comparison, so that both sides have the same environments.
-func (w *Workspace) exclusions() func(a, b *rendering.Output) bool {
-	scanned := map[*rendering.Output]*istio.Manifest{}
-	scan := func(out *rendering.Output) *istio.Manifest {
-		if _, known := scanned[out]; !known && out != nil {
-			scanned[out] = w.scan(out.Name, out.Data)
-		}
-		return scanned[out]
-	}
-	return func(a, b *rendering.Output) bool {
-		if a.Environment != "" && b.Environment != "" {
-			return a.Environment != b.Environment
-		}
-		other := w.config.OtherRenderings
-		return conflict(scan(a), scan(b)) || conflict(scan(other.Named(a.Name)), scan(other.Named(b.Name)))
-	}
-}
-
-// conflict reports whether two manifests, either of which may be nil, define the same Service, workload or rule differently.
-func conflict(a, b *istio.Manifest) bool {
-	if a == nil || b == nil {
-		return false
-	}
-
-	idOf := func(m *istio.Manifest, o *istio.Object) k8s.ID {
-		id := o.ID
-		id.Namespace = cmp.Or(id.Namespace, m.Treatment.Namespace)
-		return id
-	}
-	specs := map[k8s.ID]document.Node{}
-	for _, o := range a.Objects {
-		isRule := o.Group == "networking.istio.io" || o.Group == "gateway.networking.k8s.io"
-		isWorkload := o.HasPods() && o.Kind != "Pod" // a Pod in a chart is usually its test
-		if isRule || isWorkload || o.Is("", "Service") {
-			specs[idOf(a, o)] = k8s.Child(o.Node, "spec")
-		}
-	}
-
-	return slices.ContainsFunc(b.Objects, func(o *istio.Object) bool {
-		spec, defined := specs[idOf(b, o)]
-		return defined && len(k8s.Compare(spec, k8s.Child(o.Node, "spec"))) > 0
-	})
-}
-
-// nameEnvironments names each of several environments after the renderings that not all of them have.
-func nameEnvironments(all []*Environment) {
-	for _, e := range all {
-		var names []string
-		for _, out := range e.outputs {
-			e.Incomplete = e.Incomplete || out.Excused != nil
-			if slices.ContainsFunc(all, func(other *Environment) bool { return !slices.Contains(other.outputs, out) }) {
-				names = append(names, cmp.Or(out.Environment, path.Base(out.Name)))
-			}
-		}
-		e.Name = strings.Join(slices.Compact(names), "+")
-	}
 }
 
 // translate returns the mesh of some files. Its environments are translated one after the other, because each takes much memory.
@@ -165,7 +61,7 @@ func (w *Workspace) translate(ctx context.Context, files []*File, args []string)
 
 	for _, e := range mesh.Environments {
 		options.Environment = e.Name
-		manifests := inOrderOfPrecedence(files, args, e.outputs)
+		manifests := inOrderOfPrecedence(files, args, e.Outputs)
 		w.translateEnvironment(ctx, e, manifests, &options)
 		if e.Translation != nil {
 			mesh.Unevaluated.Add(manifests, e.Translation)

@@ -36,7 +36,7 @@ func TestEnvironmentsOfRenderings(t *testing.T) {
 	} {
 		var got []string
 		for _, e := range openWith(t, Config{Renderings: outputs(tt.renderings), OtherRenderings: outputs(tt.otherSide)}).environments() {
-			got = append(got, e.Name+":"+strings.ReplaceAll(strings.Join(e.outputs.Names(), ""), "render://", ""))
+			got = append(got, e.Name+":"+strings.ReplaceAll(strings.Join(e.Outputs.Names(), ""), "render://", ""))
 		}
 		if strings.Join(got, " ") != tt.want {
 			t.Errorf("%+v: got %q", tt, got)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/load/clientsigns"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -51,7 +52,7 @@ type File struct {
 	template *template              // nil for most files
 	notes    diag.Notes             // about text that was ignored
 	// signs is set if the file's directory has decided its client.
-	signs *clientSigns
+	signs *clientsigns.Signs
 	// responses is set by groupResponses, to the same value for all linked files.
 	responses *validate.Responses
 	// standIns name the referenced files that were not read as expected, such as templates that were read for missing files.
@@ -123,7 +124,7 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 	}
 
 	f.completeClientStatus()
-	w.applyNodeOptions(f.File, data)
+	w.nodes.Apply(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	w.misshapen.mark(f.File)
 	w.resolveFollowed(f)

@@ -72,7 +72,7 @@ func (l *loading) seek(ctx context.Context, others ...*File) {
 	s.isForFindings = l.use == forFindings && !l.config.Compared
 	for _, f := range l.inputs {
 		if f.hasGivenCluster() {
-			s.focus.omit(f.Name)
+			s.focus.Omit(f.Name)
 		}
 	}
 
@@ -116,7 +116,7 @@ func (l *loading) link(ctx context.Context, earlier *plan.Record) {
 	if l.search != nil {
 		l.neighbours = append(l.search.neighbours(l.inputs), l.search.fillInputs(l.inputs)...)
 		if l.needsOnlyLoaders() {
-			l.neighbours = slices.DeleteFunc(l.neighbours, func(f *File) bool { return !slices.ContainsFunc(f.Followed, l.search.focus.has) })
+			l.neighbours = slices.DeleteFunc(l.neighbours, func(f *File) bool { return !slices.ContainsFunc(f.Followed, l.search.focus.Has) })
 		}
 		l.parseUnreached(ctx, slices.Concat(l.inputs, l.neighbours))
 	}

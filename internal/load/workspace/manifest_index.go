@@ -77,7 +77,7 @@ func (w *Workspace) indexOf(dir string) *directoryIndex {
 			name := path.Join(dir, entry.Name())
 			isLeftOut := strings.HasPrefix(entry.Name(), ".") || !isYAMLOrJSON(name) || w.Uses(name) || w.hasOutput(name)
 			if !isLeftOut {
-				manifests = append(manifests, w.summaryOf(w.focus.spell(name)))
+				manifests = append(manifests, w.summaryOf(w.focus.Spell(name)))
 			}
 		}
 		return newDirectoryIndex(manifests)

@@ -95,7 +95,7 @@ func (w *Workspace) KeysBeside(f *File, name string) []k8s.StoredKey {
 func (w *Workspace) keysFor(from, name, namespace, resource string) (keys []k8s.StoredKey) {
 	key := keyName{namespace, path.Base(name)}
 	if mapped, isMapped := w.mapPath(name); isMapped {
-		offered := slices.Clone(w.offeredKeys(w.focus.spell(mapped)))
+		offered := slices.Clone(w.offeredKeys(w.focus.Spell(mapped)))
 		return slices.DeleteFunc(offered, func(k k8s.StoredKey) bool { return nameOfKey(k) != key })
 	}
 	if w.manifestText(from) == nil { // such as standard input, beside which there is nothing

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/standing"
 	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -122,7 +123,7 @@ func (w *Workspace) addEnvironments(v *Validation, files []*File) {
 	environments := w.Environments(files)
 	for i := range v.Findings {
 		f := &v.Findings[i]
-		if f.Rule != RuleAssertion {
+		if f.Rule != standing.Rule {
 			f.Environments = environments.Of(f.File, f.Resource)
 		}
 	}

@@ -89,13 +89,13 @@ func openSubsetsNote(r *eds.Resource, marks []placeholder.Mark, keepsCluster boo
 // That holds for any values, whereas its clusters could mislead. It reports whether the template leads to such a file.
 func (s *search) followTemplate(f *File) bool {
 	if len(f.Followed) > 0 || !f.template.hasOnlyValues(f) {
-		return slices.ContainsFunc(f.Followed, s.focus.has)
+		return slices.ContainsFunc(f.Followed, s.focus.Has)
 	}
 
 	filled := placeholder.Replace(f.Data, placeholder.Samples(f.template.marks))
 	sampled := s.parseRendered(f.Name, filled.Text, false, f.template)
 	for name := range misshapenIn([]*File{sampled}) {
-		if s.focus.has(name) {
+		if s.focus.Has(name) {
 			f.File = sampled.File
 			return true
 		}

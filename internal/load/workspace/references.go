@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/edsctl/edsctl/internal/load/focus"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/input"
@@ -33,9 +34,9 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	missing := fs.ErrNotExist
 	var passed []string
 	for place := range candidates {
-		candidate := w.focus.spell(place)
-		if w.focus.omits(candidate) {
-			return candidate, nil, errOtherAssignment
+		candidate := w.focus.Spell(place)
+		if w.focus.Omits(candidate) {
+			return candidate, nil, focus.ErrOtherAssignment
 		}
 
 		data, err := w.readRegular(candidate)

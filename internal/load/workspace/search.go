@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/load/focus"
 	"github.com/edsctl/edsctl/internal/load/project"
 	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/k8s"
@@ -54,10 +55,10 @@ type text struct {
 // b may be nil.
 func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument, known, walked []string, b *builds) *search {
 	s := &search{Workspace: w.derive(), topics: plan.NewTopics(), builds: b}
-	s.focus = newFocus(w.config.Input.Tree, w.scope)
-	s.focus.addFiles(known...)
+	s.focus = focus.New(w.config.Input.Tree, w.scope)
+	s.focus.AddFiles(known...)
 	if w.config.Place.Of != "" {
-		s.focus.redirect(w.config.Place.Of, arguments[0].Name)
+		s.focus.Redirect(w.config.Place.Of, arguments[0].Name)
 	}
 
 	if b != nil && len(b.proxies) > 0 { // their files were walked, but are not among the known ones
@@ -75,7 +76,7 @@ func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument,
 	s.unread = slices.DeleteFunc(s.unread, func(t *text) bool { return t == nil })
 	for _, t := range s.unread {
 		if t.isEDSFile {
-			s.focus.omit(t.name)
+			s.focus.Omit(t.name)
 		}
 	}
 	if len(s.unread) > 0 {
@@ -111,12 +112,12 @@ func (s *search) readText(name string) *text {
 // isLeftOut reports whether a file would not be read with its directory, or is another name of a known file.
 func (s *search) isLeftOut(name string) bool {
 	isOtherSide := slices.ContainsFunc(s.config.Place.Without, func(other string) bool { return s.isBelow(other, name) })
-	return isOtherSide || s.builds.isClosed(name) || s.hasOutput(name) || s.Uses(name) || s.focus.has(name) || s.focus.spell(name) != name
+	return isOtherSide || s.builds.isClosed(name) || s.hasOutput(name) || s.Uses(name) || s.focus.Has(name) || s.focus.Spell(name) != name
 }
 
 // isAboveExcluded reports whether a file lies in an excluded directory that has a known file below it, which it may load.
 func (s *search) isAboveExcluded(name string) bool {
-	return s.isExcluded(path.Dir(name)) && s.focus.hasFileBelow(path.Dir(name))
+	return s.isExcluded(path.Dir(name)) && s.focus.HasFileBelow(path.Dir(name))
 }
 
 // linksAmong returns the symbolic links in the directories of some files.
@@ -136,7 +137,7 @@ func (s *search) linksAmong(names []string) (links []string) {
 
 // seekLoaders has the search find the files that load some others.
 func (s *search) seekLoaders(names ...string) {
-	s.mentions = slices.Concat(s.mentions, names, s.focus.addLinks(s.links))
+	s.mentions = slices.Concat(s.mentions, names, s.focus.AddLinks(s.links))
 }
 
 // seekPartners has the search find the files that can be paired with some others. A file's titles lead to the cluster of an
@@ -213,7 +214,7 @@ func (s *search) include(ctx context.Context, names map[string]bool) {
 // decode parses some texts, unless another one loads them. Bootstraps go first, so that a CDS file is parsed only once.
 func (s *search) decode(texts []*text) {
 	s.decoded = append(s.decoded, texts...)
-	if s.focus.admit(grouping.Map(texts, func(t *text) string { return t.name })) { // an earlier file lacks one of them
+	if s.focus.Admit(grouping.Map(texts, func(t *text) string { return t.name })) { // an earlier file lacks one of them
 		texts, s.found, s.unusable = s.decoded, nil, nil
 	}
 

@@ -29,7 +29,7 @@ func (w *Workspace) findTemplate(from, missing string) (name string, text []byte
 		if len(templates) > 1 || err != nil || w.confine(from, templates[0], text) != nil {
 			return "", nil
 		}
-		return w.focus.spell(templates[0]), text
+		return w.focus.Spell(templates[0]), text
 	}
 	return "", nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -48,7 +49,6 @@ func (f *File) IsTemplate() bool { return f.template != nil }
 func (f *File) Variables() []string { return cmp.Or(f.template, &template{}).variables }
 
 var (
-	envoyKey = lazy.Regexp(`\b((static|dynamic)_?[rR]esources|load_?[aA]ssignment|lb_?[eE]ndpoints|eds_cluster_config|filter_?[cC]hains|virtual_hosts)\\?["']?:|type\.googleapis\.com/envoy\.`)
 	// documentStart matches the first key of a file that Envoy reads.
 	documentStart = lazy.Regexp(`^(\s|#.*\n|---|\{)*"?(node|admin|(static_|dynamic_)?resources|version_info|cluster_name|name|apiVersion)"?:`)
 	// manifestKey matches the start of a Kubernetes object, in a text that need not parse.
@@ -56,9 +56,6 @@ var (
 	// valuesFile matches the files whose strings Ansible or a Helm chart evaluates.
 	valuesFile = lazy.Regexp(`(^|/)((defaults|vars|tasks)/[^/]+|(group|host)_vars/.+|[^/]*values[^/]*\.ya?ml)$`)
 )
-
-// MentionsEnvoy reports whether a text has a key or a type of Envoy's configuration.
-func MentionsEnvoy(text []byte) bool { return envoyKey().Match(text) }
 
 // parseText loads a text that may be a template.
 func (w *Workspace) parseText(name string, text []byte, named bool) *File {
@@ -83,7 +80,7 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 	if len(marks) == 0 {
 		return f
 	}
-	if notice == nil && !MentionsEnvoy(text) {
+	if notice == nil && !skim.MentionsEnvoy(text) {
 		return f
 	}
 
@@ -104,7 +101,9 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 	return f
 }
 
-func isEnvoyText(name string, data []byte) bool { return isText(name, data) && MentionsEnvoy(data) }
+func isEnvoyText(name string, data []byte) bool {
+	return isText(name, data) && skim.MentionsEnvoy(data)
+}
 
 // isInTemplates reports whether a file is in a directory named templates, or below one within its repository.
 func (w *Workspace) isInTemplates(name string) bool {
@@ -126,7 +125,7 @@ func (f *File) isOwnStatement(m placeholder.Mark) bool {
 			return false
 		}
 		n := doc.NodeAt(m.Start)
-		return n.Kind() == document.Scalar && n.Style() != document.Plain && !MentionsEnvoy(n.TextBytes())
+		return n.Kind() == document.Scalar && n.Style() != document.Plain && !skim.MentionsEnvoy(n.TextBytes())
 	})
 }
 

@@ -28,7 +28,7 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 	var replacements []placeholder.Replacement
 	if isText(name, text) {
 		text, replacements = k8s.DecodeData(text, func(content []byte) bool {
-			return MentionsEnvoy(content) || bytes.Contains(content, []byte("cluster_name"))
+			return skim.MentionsEnvoy(content) || bytes.Contains(content, []byte("cluster_name"))
 		})
 
 		// Without variables, only the defaults of a shell fill in anything.

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/engine/standing"
+	"github.com/edsctl/edsctl/internal/load/focus"
+	"github.com/edsctl/edsctl/internal/load/nodeoptions"
 	"github.com/edsctl/edsctl/internal/load/project"
 	"github.com/edsctl/edsctl/internal/read/config"
 
@@ -49,7 +52,7 @@ type Config struct {
 	Settings       *config.File
 	ExcludedByFlag func(name string) bool
 	// Assertions are those of the settings, or nil. Validate checks them only as far as AssertionScope says.
-	Assertions     *Assertions
+	Assertions     *standing.Assertions
 	AssertionScope AssertionScope
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
 	Root string
@@ -113,13 +116,14 @@ type Workspace struct {
 
 	clients       map[string]*File // linked versions of files, by absolute path; see WithClustersFor
 	misshapen     Misshapen
-	focus         *focus
+	nodes         *nodeoptions.Finder
+	focus         *focus.Focus
 	members       *sync.Map // the names of the environments of each plan.Member that has been linked, with its absolute path
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
 	sampled       *sync.Map // a *Sampled for each template that has samples, by name
 	variables     *sync.Map // the ReferencedVariables of each file, by name
-	clientSigns   *sync.Map // the *clientSigns of each directory
+	clientSigns   *sync.Map // the *clientsigns.Signs of each directory
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
 	keys             *keySource // set if the workspace reads one proxy of a Kustomize build
@@ -130,7 +134,6 @@ type Workspace struct {
 
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
-	commands  map[string][]launcher.Command  // by directory
 	templates map[string]map[string][]string // see templatesIn
 }
 
@@ -178,10 +181,12 @@ func (c Config) withDefaults() Config {
 
 func newWorkspace(c Config) *Workspace {
 	scope := &checkout.Scope{}
+	read := func(name string) ([]byte, error) { return readRegular(c.Input.Tree, name, c.Input.MaxBytes) }
 	return &Workspace{
+		nodes:    &nodeoptions.Finder{Tree: c.Input.Tree, Read: read, Override: c.Node},
 		projects: project.New(scope, project.Options{Input: c.Input, Settings: c.Settings, Directory: c.Directory}),
 		config:   c, scope: scope, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
-		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]launcher.Command{}, templates: map[string]map[string][]string{},
+		loaders: map[loaderKey]*eds.Loader{}, templates: map[string]map[string][]string{},
 		clientSigns: &sync.Map{}, members: &sync.Map{},
 		unlinked: &sync.Map{},
 	}

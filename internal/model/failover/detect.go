@@ -8,6 +8,8 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // Checked reports whether an active health check fails when the endpoint's host refuses connections.
@@ -102,4 +104,20 @@ func OutlierTriggerFor(failure Failure, c *clusterv3.Cluster, dead, serving int,
 		statistical("success_rate", bySuccess, config.GetSuccessRateMinimumHosts(), get("success_rate_request_volume", config.GetSuccessRateRequestVolume(), 100))
 	}
 	return t, ok
+}
+
+// CommonCheckHost returns the host name that the checks of all endpoints send, or "" if they differ.
+func CommonCheckHost(r *eds.Resource, ofCheck string) string {
+	usual := cmp.Or(ofCheck, r.Cluster.Message.GetName())
+	common := ""
+	for _, group := range r.Assignment.GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			own := cmp.Or(e.GetEndpoint().GetHealthCheckConfig().GetHostname(), usual)
+			if common != "" && own != common {
+				return ""
+			}
+			common = own
+		}
+	}
+	return cmp.Or(common, usual)
 }

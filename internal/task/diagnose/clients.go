@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -154,19 +155,9 @@ func joinReports(envoy, grpc *Report) *Report {
 	joined := *envoy
 	joined.Causes = append(envoy.Causes, grpc.Causes...)
 	slices.SortStableFunc(joined.Causes, func(a, b *Cause) int { return a.Effect.rank() - b.Effect.rank() })
-	joined.Unchecked = union(envoy.Unchecked, grpc.Unchecked)
+	joined.Unchecked = grouping.Union(envoy.Unchecked, grpc.Unchecked)
 	for _, n := range grpc.Notes {
 		joined.insertNote(len(joined.Notes), n)
 	}
 	return &joined
-}
-
-// union returns a, followed by the elements of b that it lacks.
-func union[T comparable](a, b []T) []T {
-	for _, item := range b {
-		if !slices.Contains(a, item) {
-			a = append(a, item)
-		}
-	}
-	return a
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/policy"
@@ -108,7 +109,7 @@ func (d *diagnosis) clusterToDescribe() (heldCluster, bool) {
 	if len(held) == 0 {
 		return heldCluster{}, false
 	}
-	isOnlyOne := every(held, func(h heldCluster) bool { return h.name == held[0].name })
+	isOnlyOne := grouping.Every(held, func(h heldCluster) bool { return h.name == held[0].name })
 	return held[0], d.Name != "" || isOnlyOne
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/model/dnslookup"
 	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/subscription"
@@ -74,12 +75,12 @@ func sourceSettings(r *eds.Resource) []Setting {
 	case usesEDS(r):
 		return edsSettings(c)
 	case selector.UsesDNS(r):
-		l := lookupOf(r.Cluster)
+		l := dnslookup.Of(r.Cluster)
 		return appendIf([]Setting{
-			{Name: "DNS", Value: phrase.List(l.names, phrase.Few)},
-			{"dns_lookup_family", l.family, l.family == "AUTO"},
-			durationSetting("dns_refresh_rate", l.refreshRate, defaultDNSRefreshRate),
-		}, l.respectsTTL, "respect_dns_ttl")
+			{Name: "DNS", Value: phrase.List(l.Names, phrase.Few)},
+			{"dns_lookup_family", l.Family, l.Family == "AUTO"},
+			durationSetting("dns_refresh_rate", l.RefreshRate, defaultDNSRefreshRate),
+		}, l.RespectsTTL, "respect_dns_ttl")
 	case subscription.HasInlineHosts(c):
 		return []Setting{{Name: "the cluster's load_assignment"}}
 	}
@@ -162,33 +163,17 @@ func checkRequest(r *eds.Resource, check *corev3.HealthCheck) Setting {
 	switch http, grpc := check.GetHttpHealthCheck(), check.GetGrpcHealthCheck(); {
 	case http != nil:
 		path, _, _ := strings.Cut(http.GetPath(), "?")
-		if host := commonCheckHost(r, http.GetHost()); host != "" {
+		if host := failover.CommonCheckHost(r, http.GetHost()); host != "" {
 			return Setting{Name: "HTTP", Value: host + path}
 		}
 		return Setting{Name: "HTTP", Value: path + " with a Host that depends on the endpoint"}
 	case grpc != nil:
-		authority := cmp.Or(commonCheckHost(r, grpc.GetAuthority()), "an authority that depends on the endpoint")
+		authority := cmp.Or(failover.CommonCheckHost(r, grpc.GetAuthority()), "an authority that depends on the endpoint")
 		return Setting{Name: "gRPC", Value: fmt.Sprintf("service %q at %s", grpc.GetServiceName(), authority)}
 	case check.GetTcpHealthCheck() != nil:
 		return Setting{Name: "TCP"}
 	}
 	return Setting{Name: check.GetCustomHealthCheck().GetName()}
-}
-
-// commonCheckHost returns the host name that the checks of all endpoints send, or "" if they differ.
-func commonCheckHost(r *eds.Resource, ofCheck string) string {
-	usual := cmp.Or(ofCheck, r.Cluster.Message.GetName())
-	common := ""
-	for _, group := range r.Assignment.GetEndpoints() {
-		for _, e := range group.GetLbEndpoints() {
-			own := cmp.Or(e.GetEndpoint().GetHealthCheckConfig().GetHostname(), usual)
-			if common != "" && own != common {
-				return ""
-			}
-			common = own
-		}
-	}
-	return cmp.Or(common, usual)
 }
 
 func outlierSettings(o failover.Outlier) (rules, limits []Setting) {

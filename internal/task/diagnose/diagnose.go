@@ -327,7 +327,3 @@ func (d *diagnosis) clientVersion() string {
 	}
 	return fmt.Sprintf("Envoy 1.%d", cmp.Or(d.inv.Files[0].Profile.Validation.EnvoyVersion, envoyapi.NewestEnvoy))
 }
-
-func every[T any](items []T, test func(T) bool) bool {
-	return !slices.ContainsFunc(items, func(item T) bool { return !test(item) })
-}

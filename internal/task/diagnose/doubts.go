@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
@@ -65,12 +66,12 @@ func (d *diagnosis) doubtFrom(f *diag.Finding, file *workspace.File) doubt {
 func suggestsExcerpt(f *diag.Finding, file *workspace.File) bool {
 	switch {
 	case plays(f.Rule, unnamedAssignment):
-		return every(file.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeAssignment || r.Shape == eds.ShapeList })
+		return grouping.Every(file.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeAssignment || r.Shape == eds.ShapeList })
 	case plays(f.Rule, clusterConstraint):
 		unnamed := func(r *eds.Resource) bool { return r.Cluster == nil || r.ClusterName() == "" }
-		return f.Path.String() == "cluster.name" && every(file.Resources, unnamed)
+		return f.Path.String() == "cluster.name" && grouping.Every(file.Resources, unnamed)
 	case plays(f.Rule, unknownCluster):
-		return !source.IsControlPlane(file.Name) && every(file.Resources, func(r *eds.Resource) bool { return r.Cluster == nil })
+		return !source.IsControlPlane(file.Name) && grouping.Every(file.Resources, func(r *eds.Resource) bool { return r.Cluster == nil })
 	}
 	return false
 }

@@ -10,8 +10,9 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/route"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -97,7 +98,7 @@ func (s sibling) String() string {
 }
 
 // siblingsIn returns the siblings of each cluster.
-func siblingsIn(p *workspace.Proxy) map[string][]sibling {
+func siblingsIn(p *routing.Proxy) map[string][]sibling {
 	all := map[string][]sibling{}
 	add := func(first, second *routev3.Route) {
 		for _, cluster := range envoyapi.ClustersOf(first.GetRoute()) {
@@ -150,7 +151,7 @@ func candidatesOf(r *eds.Resource, blamed []string) (hosts []candidate) {
 }
 
 // standbyMember returns the member of an aggregate cluster that would take over if the failing hosts were unhealthy, or "".
-func standbyMember(p *workspace.Proxy, r *eds.Resource, c *Cause) string {
+func standbyMember(p *routing.Proxy, r *eds.Resource, c *Cause) string {
 	if !r.IsAggregate() || !c.blamesHealthyHosts() || !c.isOfWholeCluster() {
 		return ""
 	}
@@ -189,7 +190,7 @@ func standbyWithin(r *eds.Resource, c *Cause) string {
 		return ""
 	case r.HasSubsets() && !slices.ContainsFunc(alive, inSameSubset):
 		return "requests do not fail over from a subset to the healthy hosts outside it, such as " + alive[0].address
-	case dead.isHealthy && every(alive, isStandby):
+	case dead.isHealthy && grouping.Every(alive, isStandby):
 		return "weights only divide requests, so these do not fail over to " + alive[0].address + ", which has a small one"
 	}
 	return ""

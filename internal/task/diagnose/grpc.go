@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/internal/engine/served"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/internal/read/envoylog"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -49,7 +49,7 @@ func describeResolverError(c *Cause, e *envoylog.Event) {
 }
 
 // examineTargets adds what only a running gRPC client shows about its listeners.
-func (w *walk) examineTargets(p *workspace.Proxy) {
+func (w *walk) examineTargets(p *routing.Proxy) {
 	if !w.isGRPCClient(p.File) {
 		return
 	}

@@ -3,8 +3,7 @@ package diagnose
 import (
 	"slices"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -26,26 +25,10 @@ func (x *findingIndex) indexHostWarning(f *diag.Finding) {
 	if f.ResourceIndex >= 0 && x.Resources[f.ResourceIndex].Cluster != nil { // several clusters can share the assignment
 		cluster = x.Resources[f.ResourceIndex].Cluster.Name
 	}
-	for _, e := range endpointsAt(r.Assignment, f.Path) {
+	for _, e := range envoyapi.EndpointsAt(r.Assignment, f.Path) {
 		key := hostKey{cluster, simulate.EnvoyAddress(e.GetEndpoint().GetAddress())}
 		x.hostWarnings[key] = append(x.hostWarnings[key], Evidence{File: f.File, Line: f.Span.Start.Line, Name: f.Rule, Value: f.Message})
 	}
-}
-
-// endpointsAt returns the endpoint that a path leads into, or those that inherit the metadata of a locality.
-func endpointsAt(cla *endpointv3.ClusterLoadAssignment, path diag.Path) []*endpointv3.LbEndpoint {
-	if len(path) < 4 || path[0].Name != "endpoints" || path[1].Index >= len(cla.GetEndpoints()) {
-		return nil
-	}
-
-	all := cla.GetEndpoints()[path[1].Index].GetLbEndpoints()
-	switch field, i := path[2].Name, path[3].Index; {
-	case field == "metadata":
-		return all
-	case field == "lb_endpoints" && i < len(all):
-		return all[i : i+1]
-	}
-	return nil
 }
 
 // warningsAbout returns the first warning of each rule about some failing hosts. It ignores what other proxies hold.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 )
 
@@ -50,7 +51,9 @@ type entry struct {
 	cause    *Cause
 }
 
-func (l *ledger) failed() int64 { return sumOf(l.entries, func(e *entry) int64 { return e.n }) }
+func (l *ledger) failed() int64 {
+	return grouping.SumOf(l.entries, func(e *entry) int64 { return e.n })
+}
 
 func (l *ledger) record(r *reason, n int64, evidence ...Evidence) {
 	if n <= 0 {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 )
 
@@ -83,7 +84,7 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 	cutOff := max(0, min(c.of(hostReset.stats...)+c.of(timedOut.stats...)-own.of(serverErrors, retries), front.reset))
 	left := a.attribute(l, own, cutOff)
 
-	hostErrors := sumOf(l.hosts, hostCounts.errors) - own.of(retries) // those that have no reason yet
+	hostErrors := grouping.SumOf(l.hosts, hostCounts.errors) - own.of(retries) // those that have no reason yet
 	for _, e := range l.entries {
 		if e.blame != nil && e.hostStat != hostRefusals {
 			hostErrors -= e.n
@@ -184,7 +185,7 @@ func (a *accounts) attribute(l *ledger, own counts, cutOff int64) (left int64) {
 
 // connectionsOnlyTimeOut reports whether attempts to connect have failed, and timeouts account for all of them.
 func (l *ledger) connectionsOnlyTimeOut() bool {
-	failed := sumOf(l.hosts, func(h hostCounts) int64 { return h.of(hostRefusals) })
+	failed := grouping.SumOf(l.hosts, func(h hostCounts) int64 { return h.of(hostRefusals) })
 	return failed > 0 && l.stats.of(connectTimedOut.stats...) >= failed
 }
 
@@ -224,10 +225,10 @@ func (a *accounts) countWithoutStatuses(l *ledger) {
 		l.total = l.failed() + c.of(attempts)
 		return
 	}
-	unconnected := max(c.of(unconnectable), sumOf(l.hosts, hostCounts.unconnected))
+	unconnected := max(c.of(unconnectable), grouping.SumOf(l.hosts, hostCounts.unconnected))
 	l.record(connectFailed, unconnected-c.of(retries), a.evidence(c, unconnectable)...)
-	l.total = l.failed() + max(c.of(attempts), sumOf(l.hosts, hostCounts.ended))
-	l.record(hostErred, sumOf(l.hosts, hostCounts.errors)-c.of(retries))
+	l.total = l.failed() + max(c.of(attempts), grouping.SumOf(l.hosts, hostCounts.ended))
+	l.record(hostErred, grouping.SumOf(l.hosts, hostCounts.errors)-c.of(retries))
 }
 
 // refusalsOfOtherProxy returns the failed connections of a cluster that only a proxy such as Redis uses. Each has failed a request.
@@ -256,16 +257,16 @@ func (a *accounts) addHostCounters(name string) {
 	}
 	l := a.openCluster(name)
 	l.partial = true
-	unconnected, turnedAway := sumOf(l.hosts, hostCounts.unconnected), sumOf(l.hosts, hostCounts.turnedAway)
-	timeouts := sumOf(l.hosts, hostCounts.timeouts)
+	unconnected, turnedAway := grouping.SumOf(l.hosts, hostCounts.unconnected), grouping.SumOf(l.hosts, hostCounts.turnedAway)
+	timeouts := grouping.SumOf(l.hosts, hostCounts.timeouts)
 	l.record(connectFailed, unconnected)
 	l.record(timedOut, timeouts)
-	l.record(hostErred, sumOf(l.hosts, hostCounts.errors)-timeouts)
-	l.record(clientGaveUp, sumOf(l.hosts, hostCounts.ignored))
+	l.record(hostErred, grouping.SumOf(l.hosts, hostCounts.errors)-timeouts)
+	l.record(clientGaveUp, grouping.SumOf(l.hosts, hostCounts.ignored))
 	l.recordDerived(breakerOpen, turnedAway, Evidence{
 		File: a.proxy.fileOf("/clusters"), Name: name + ": rq_error of requests that no host received", Value: a.rise(turnedAway),
 	})
-	l.total = sumOf(l.hosts, hostCounts.ended) + unconnected + turnedAway
+	l.total = grouping.SumOf(l.hosts, hostCounts.ended) + unconnected + turnedAway
 }
 
 // limitEffects decides how far the failures of each cluster reach clients. Those of a mirror or a control plane do not.

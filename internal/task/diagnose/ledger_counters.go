@@ -287,10 +287,3 @@ func (h hostCounts) held() int64 {
 	}
 	return open
 }
-
-func sumOf[T any](items []T, count func(T) int64) (n int64) {
-	for _, item := range items {
-		n += count(item)
-	}
-	return n
-}

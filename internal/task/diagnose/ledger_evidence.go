@@ -1,6 +1,10 @@
 package diagnose
 
-import "math"
+import (
+	"math"
+
+	"github.com/edsctl/edsctl/internal/base/binomial"
+)
 
 const (
 	// failingPercent is the share of the requests of a listener, or of a cluster that serves them, from which their failure has
@@ -28,24 +32,9 @@ func (s sample) mostlyFailed() bool { return 2*s.failed > s.total }
 // rate estimates the share that fails. It tends to a half with few requests, so that a small sample is no baseline.
 func (s sample) rate() float64 { return float64(s.failed+1) / float64(s.total+2) }
 
-// chance returns the probability of at least so many failures if each request fails at the given rate. It returns 1 for a
-// sample that is not above the rate.
+// chance returns the probability of at least so many failures if each request fails at the given rate.
 func (s sample) chance(rate float64) float64 {
-	k, n := float64(s.failed), float64(max(s.total, s.failed))
-	if k <= n*rate {
-		return 1
-	}
-	logFactorial := func(x float64) float64 {
-		result, _ := math.Lgamma(x + 1)
-		return result
-	}
-	term := math.Exp(logFactorial(n) - logFactorial(k) - logFactorial(n-k) + k*math.Log(rate) + (n-k)*math.Log1p(-rate))
-	sum := 0.0
-	for ; term > sum*1e-6; k++ { // the terms of the binomial distribution fall from here on
-		sum += term
-		term *= (n - k) / (k + 1) * rate / (1 - rate)
-	}
-	return sum
+	return binomial.AtLeast(float64(s.failed), float64(max(s.total, s.failed)), rate)
 }
 
 // weight is what a sample shows.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 )
 
@@ -34,7 +35,7 @@ func (p *period) showsManagers() bool {
 
 // passedOn estimates the requests that a listener has accepted by those of its clusters, for lack of its own totals.
 func (a *accounts) passedOn(e entrance) int64 {
-	return sumOf(a.clusters, func(l *ledger) int64 {
+	return grouping.SumOf(a.clusters, func(l *ledger) int64 {
 		if !e.reaches(l.clusters) {
 			return 0
 		}
@@ -158,7 +159,7 @@ func (a *accounts) unansweredAt(f front, e entrance) int64 {
 	if f.givenUp == 0 {
 		return 0
 	}
-	cancelled := sumOf(a.clusters, func(l *ledger) int64 {
+	cancelled := grouping.SumOf(a.clusters, func(l *ledger) int64 {
 		if !e.reaches(l.clusters) {
 			return 0
 		}
@@ -206,7 +207,7 @@ func (a *accounts) addListeners() {
 	entrances := a.proxy.entrances(a.to.stats, ofListener)
 	names := a.to.stats.Names(ofListener)
 	filters := a.assignFilters(names, entrances)
-	a.addStrayFilters(filters[""], "connection", sumOf(names, func(name string) int64 { return a.scope(ofListener, name).of(connectionCount) }))
+	a.addStrayFilters(filters[""], "connection", grouping.SumOf(names, func(name string) int64 { return a.scope(ofListener, name).of(connectionCount) }))
 	for _, name := range names {
 		own := a.scope(ofListener, name)
 		l := a.openListener(name, entrances[name].listener, "connection")

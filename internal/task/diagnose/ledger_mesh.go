@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 )
 
@@ -51,7 +52,7 @@ func (a *accounts) addService(service string, clusters []string) {
 			givenUp.evidence = append(givenUp.evidence, evidence)
 		case r != unknownSender:
 			l.record(r, n, evidence)
-		case sumOf(l.hosts, hostCounts.errors) > 0:
+		case grouping.SumOf(l.hosts, hostCounts.errors) > 0:
 			l.record(hostAnswered, n, evidence)
 		default:
 			l.record(serviceAnswered, n, evidence)
@@ -60,6 +61,6 @@ func (a *accounts) addService(service string, clusters []string) {
 
 	l.recordGivenUp(givenUp.n, givenUp.evidence...)
 	if l.failed() == 0 {
-		l.hidden = sumOf(l.hosts, hostCounts.errors) + sumOf(l.hosts, hostCounts.unconnected)
+		l.hidden = grouping.SumOf(l.hosts, hostCounts.errors) + grouping.SumOf(l.hosts, hostCounts.unconnected)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/failover"
 )
 
@@ -17,13 +18,15 @@ func (r *reason) waitsForResponse() bool { return r == timedOut || r == clientGa
 // queuesRequests reports whether requests wait for a connection because the cluster has as many as it may. Attempts to
 // connect count too, so the limit is no cause while these fail.
 func (a *accounts) queuesRequests(l *ledger) bool {
-	if l.stats.of(unconnectable) > 0 || sumOf(l.hosts, hostCounts.unconnected) > 0 {
+	if l.stats.of(unconnectable) > 0 || grouping.SumOf(l.hosts, hostCounts.unconnected) > 0 {
 		return false
 	}
 	if l.stats != nil {
 		return l.stats.of(connectionOverflow) > 0
 	}
-	now := func(name string) int64 { return sumOf(l.hosts, func(h hostCounts) int64 { return h.now(name) }) }
+	now := func(name string) int64 {
+		return grouping.SumOf(l.hosts, func(h hostCounts) int64 { return h.now(name) })
+	}
 	limit, known := a.proxy.connectionLimit(l.subject)
 	return known && now(hostConnected) >= limit && now(hostPending) > 0
 }
@@ -59,7 +62,7 @@ func (l *ledger) reasonForUnsent() *reason {
 	suspects := len(l.blamed(hostCounts.unusedConnections))
 	noneSent := l.stats.shows(attempts) && l.stats.of(attempts) == 0
 	switch {
-	case sumOf(l.hosts, hostCounts.unaccepted) > 0:
+	case grouping.SumOf(l.hosts, hostCounts.unaccepted) > 0:
 		return neverConnected
 	case suspects == 1:
 		return stillConnecting
@@ -76,7 +79,7 @@ func (l *ledger) takeUnsent() (n int64) {
 		switch {
 		case !e.waitsForResponse():
 		case l.stats == nil:
-			n += take(&e.n, e.n-sumOf(l.hosts, e.blame))
+			n += take(&e.n, e.n-grouping.SumOf(l.hosts, e.blame))
 		default:
 			n += take(&e.n, take(&neverSent, e.n))
 		}

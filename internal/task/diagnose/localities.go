@@ -169,7 +169,7 @@ func newOutage(hosts []locatedHost) *localityOutage {
 	var common [3]string
 	for i, level := range []string{"region", "zone", "sub-zone"} {
 		name := hosts[0].locality[i]
-		if !every(hosts, func(h locatedHost) bool { return h.locality[i] == name }) {
+		if !grouping.Every(hosts, func(h locatedHost) bool { return h.locality[i] == name }) {
 			break
 		}
 		common[i] = name

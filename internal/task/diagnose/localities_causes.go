@@ -31,12 +31,14 @@ type entryPart struct {
 // divide shares out the failures of an entry among groups of hosts, the largest part first. That part keeps the entry's
 // weight, and the others are weighed by themselves.
 func (a *auditor) divide(l *ledger, e *entry, groups [][]hostCounts) (parts []entryPart) {
-	slices.SortStableFunc(groups, func(x, y []hostCounts) int { return cmp.Compare(sumOf(y, e.blame), sumOf(x, e.blame)) })
-	perBlame := float64(e.n) / float64(sumOf(slices.Concat(groups...), e.blame))
+	slices.SortStableFunc(groups, func(x, y []hostCounts) int {
+		return cmp.Compare(grouping.SumOf(y, e.blame), grouping.SumOf(x, e.blame))
+	})
+	perBlame := float64(e.n) / float64(grouping.SumOf(slices.Concat(groups...), e.blame))
 	parts = []entryPart{{new(*e), groups[0]}}
 	for _, hosts := range groups[1:] {
 		part := entryPart{new(*e), hosts}
-		part.n = min(parts[0].n-1, max(1, int64(perBlame*float64(sumOf(hosts, e.blame)))))
+		part.n = min(parts[0].n-1, max(1, int64(perBlame*float64(grouping.SumOf(hosts, e.blame)))))
 		if part.n == 0 {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/measured"
 	"github.com/edsctl/edsctl/internal/load/workspace"
@@ -132,9 +133,9 @@ func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]
 		case r.wasLocal():
 			continue
 		case len(owners[r.Host]) > 0 && r.presumed == "":
-			inQuestion = every(owners[r.Host], isAsked)
+			inQuestion = grouping.Every(owners[r.Host], isAsked)
 		default:
-			inQuestion = len(candidates) > 0 && every(candidates, routes.isInQuestion)
+			inQuestion = len(candidates) > 0 && grouping.Every(candidates, routes.isInQuestion)
 		}
 
 		if inQuestion {
@@ -179,8 +180,8 @@ func (d *diagnosis) addDoubtfulFailures(doubtful []loggedRequests, own map[strin
 
 func (d *diagnosis) gapForUnattributed(requests []loggedRequests) {
 	count := func(r loggedRequests) int64 { return int64(r.Count) }
-	what := escape.Count(int(sumOf(requests, count)), "logged request") + " whose cluster is not known"
-	if failed := sumOf(only(requests, loggedRequests.failed), count); failed > 0 {
+	what := escape.Count(int(grouping.SumOf(requests, count)), "logged request") + " whose cluster is not known"
+	if failed := grouping.SumOf(only(requests, loggedRequests.failed), count); failed > 0 {
 		what += fmt.Sprintf(", of which %d failed", failed)
 	}
 	d.gap(what+"; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
@@ -214,7 +215,7 @@ func (d *diagnosis) addLoggedShares(byDestination map[string][]loggedRequests, c
 // useSameHosts reports whether every proxy of a merged log has sent requests to all the hosts.
 func useSameHosts(requests []loggedRequests) bool {
 	hosts := len(byHost(requests))
-	return every(slices.Collect(maps.Values(bySource(requests))), func(own []loggedRequests) bool { return len(byHost(own)) == hosts })
+	return grouping.Every(slices.Collect(maps.Values(bySource(requests))), func(own []loggedRequests) bool { return len(byHost(own)) == hosts })
 }
 
 func (d *diagnosis) asksAboutLogged(r loggedRequests) bool {

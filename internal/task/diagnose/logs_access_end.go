@@ -4,6 +4,8 @@ import (
 	"maps"
 	"math"
 	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 // The end of a log has at least this many seconds and requests, as far as its recent part does.
@@ -82,7 +84,7 @@ func (end logEnd) since(failed []loggedRequests) (later int) {
 
 // samples returns some failures among the requests of the end, and among the earlier ones. Failures that are over are all earlier.
 func (end logEnd) samples(failed []loggedRequests) (now, earlier sample) {
-	all := sumOf(failed, func(r loggedRequests) int64 { return int64(r.Count) })
+	all := grouping.SumOf(failed, func(r loggedRequests) int64 { return int64(r.Count) })
 	now.total = int64(end.requests)
 	if end.since(failed) == 0 {
 		now.failed = int64(end.count(failed))

@@ -90,7 +90,7 @@ func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspac
 		if requests[0].countedCluster() == "" { // they are often only the failures, because those had no host
 			among = byAuthority[name]
 		}
-		if len(groups) > 1 && every(among, loggedRequests.tookNoRoute) {
+		if len(groups) > 1 && grouping.Every(among, loggedRequests.tookNoRoute) {
 			unrouted.requests = append(unrouted.requests, requests...)
 			continue
 		}

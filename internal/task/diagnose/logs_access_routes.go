@@ -3,6 +3,7 @@ package diagnose
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -51,7 +52,7 @@ func (l *loggedRoutes) sole(candidates []string) string {
 
 func (l *loggedRoutes) isInQuestion(cluster string) bool {
 	members := l.membersOf(cluster)
-	return l.isAsked(cluster) || len(members) > 0 && every(members, l.isAsked)
+	return l.isAsked(cluster) || len(members) > 0 && grouping.Every(members, l.isAsked)
 }
 
 // mayBeInQuestion is false if requests took no route, went to another cluster's host, or have an authority that leads elsewhere.

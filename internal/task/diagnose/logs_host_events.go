@@ -3,11 +3,14 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/model/dnslookup"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/internal/read/envoylog"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // addHostEvents adds what the logs say about the health and the names of hosts. Events that have not ended are also given as the
@@ -90,8 +93,8 @@ func (d *diagnosis) describeHostEvent(f *workspace.File, e *envoylog.Event) (c C
 	case envoylog.Unresolved, envoylog.NoRecords:
 		describeLookup(&c, e)
 		if lookup, found := d.lookupFor(e.Name); found {
-			c.Message += "; its cluster has dns_lookup_family " + lookup.family
-			c.Fix = lookup.fix()
+			c.Message += "; its cluster has dns_lookup_family " + lookup.Family
+			c.Fix = lookup.Fix()
 		}
 		end = "it was answered"
 	case envoylog.NoHealthyHost:
@@ -164,4 +167,17 @@ func describeNoHealthyHost(c *Cause, e *envoylog.Event) {
 	c.Effect = Possible
 	c.Message = "Envoy found no healthy host in a cluster that the log does not name"
 	c.gap = Gap{"which cluster has no healthy host, and whether requests use it", askProxy}
+}
+
+// lookupFor returns the lookup of a name by the first cluster in the input that has it.
+func (d *diagnosis) lookupFor(name string) (l dnslookup.Lookup, found bool) {
+	for _, a := range d.inv.Assignments {
+		if !selector.UsesDNS(a.Resource) {
+			continue
+		}
+		if l = dnslookup.Of(a.Cluster); slices.Contains(l.Names, name) {
+			return l, true
+		}
+	}
+	return dnslookup.Lookup{}, false
 }

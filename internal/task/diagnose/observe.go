@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
@@ -149,9 +150,9 @@ func (a *accounts) windowsNeeded(asked []string) int {
 	serving := a.serving(asked)
 	finished := a.front().of(answered)
 	if len(asked) > 0 {
-		finished = sumOf(serving, func(l *ledger) int64 { return l.total })
+		finished = grouping.SumOf(serving, func(l *ledger) int64 { return l.total })
 	}
-	finished = max(finished, sumOf(serving, func(l *ledger) int64 { return sumOf(l.hosts, hostCounts.ended) }))
+	finished = max(finished, grouping.SumOf(serving, func(l *ledger) int64 { return grouping.SumOf(l.hosts, hostCounts.ended) }))
 	needed := 1
 	if finished > 0 && finished < enoughRequests {
 		needed = thinWindows
@@ -159,7 +160,7 @@ func (a *accounts) windowsNeeded(asked []string) int {
 	for _, l := range serving {
 		switch {
 		case l.weight == outage:
-		case l.kind == "" && every(slices.Concat(l.entries, l.earlier.entries), func(e *entry) bool { return e.of != nil }): // clusters decide
+		case l.kind == "" && grouping.Every(slices.Concat(l.entries, l.earlier.entries), func(e *entry) bool { return e.of != nil }): // clusters decide
 		case l.stats.shows(healthyHosts) && l.stats.now(totalHosts) == 0 && l.earlier.stats.now(noneHealthy) > 0: // it cannot work
 		case a.mayBeDown(l), l.hasUntestedPanic() && finished > 0, l.total == 0 && finished == 0 && l.earlier.faults().failed > 0:
 			return maxWindows
@@ -211,15 +212,15 @@ func (a *accounts) mayBeDown(l *ledger) bool {
 // held returns the requests that the hosts of a cluster have left without a response for the whole period.
 func (p *period) held(hosts []hostCounts, cluster counts) int64 {
 	if front := p.front(); front.shows(answered) {
-		n := min(front.waiting, sumOf(hosts, hostCounts.held))
+		n := min(front.waiting, grouping.SumOf(hosts, hostCounts.held))
 		if cluster.shows(attempts) { // a stream whose response has begun is open too
-			connecting := sumOf(hosts, func(h hostCounts) int64 { return h.now(hostPending) })
+			connecting := grouping.SumOf(hosts, func(h hostCounts) int64 { return h.now(hostPending) })
 			n = min(n, connecting+cluster.now(outcomes...)-cluster.now(completed, retries))
 		}
 		return max(0, n)
 	}
 	// A host does not tell such requests from streams and TCP connections, unless it has finished some before and they pile up.
-	return sumOf(hosts, func(h hostCounts) int64 {
+	return grouping.SumOf(hosts, func(h hostCounts) int64 {
 		if h.now(hostSuccesses) == 0 || h.change(hostActive, hostPending) < several {
 			return 0
 		}

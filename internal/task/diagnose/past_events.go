@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
@@ -13,7 +14,7 @@ import (
 // problem that is over.
 func (d *diagnosis) notePastEvents() {
 	isAdvice := func(c *Cause) bool { return c.Effect == Warning && c.stage == atSetting }
-	if !every(d.Causes, isAdvice) {
+	if !grouping.Every(d.Causes, isAdvice) {
 		return
 	}
 

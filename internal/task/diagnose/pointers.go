@@ -62,7 +62,7 @@ func (w *walk) addUnreachedClusters() {
 		for _, r := range f.Used() {
 			lacksEndpoints := r.Kind() == eds.KindCluster && r.NamedBy == nil && !simulate.WithoutEndpoints(r)
 			if lacksEndpoints && !deployment.IsBuiltIn(r) && !w.examined[r.ClusterName()] {
-				w.clusters.add("", r.ClusterName(), 1)
+				w.clusters.Add("", r.ClusterName(), 1)
 				w.endpointsMissing[r.ClusterName()] = true
 			}
 		}
@@ -137,8 +137,8 @@ func (r *Report) pointToIgnoredWeights() {
 	var clusters, rules []string
 	for _, w := range r.ignoredWeights {
 		if !isShown[w] {
-			clusters = union(clusters, []string{w.cluster})
-			rules = union(rules, []string{w.rule})
+			clusters = grouping.Union(clusters, []string{w.cluster})
+			rules = grouping.Union(rules, []string{w.rule})
 		}
 	}
 

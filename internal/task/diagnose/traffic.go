@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 )
@@ -209,7 +210,7 @@ func (a *auditor) isOver(l *ledger, e *entry) bool {
 	}
 
 	blamed := l.blamed(e.blame)
-	return len(blamed) > 0 && every(blamed, func(h hostCounts) bool {
+	return len(blamed) > 0 && grouping.Every(blamed, func(h hostCounts) bool {
 		connected := e.hostStat == hostRefusals && h.now(hostActive) > 0
 		getsNoRequests := !h.inService && l.stats.now(chosenInPanic) == 0
 		return connected || getsNoRequests

@@ -214,7 +214,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 
 // acceptSomeConnections reports whether each host serves some requests. Totals do not show that, since it may have gone since.
 func (p *period) acceptSomeConnections(hosts []hostCounts) bool {
-	return p.kind == window && len(hosts) > 0 && every(hosts, func(h hostCounts) bool { return h.of(hostSuccesses) > 0 })
+	return p.kind == window && len(hosts) > 0 && grouping.Every(hosts, func(h hostCounts) bool { return h.of(hostSuccesses) > 0 })
 }
 
 // addHidden warns of the failed attempts that retries have made up for.
@@ -245,7 +245,7 @@ func (a *auditor) addHidden(l *ledger) {
 	c.outage = a.commonOutage(blamed)
 
 	r := hostAnswered
-	if sumOf(blamed, hostCounts.unconnected) > sumOf(blamed, hostCounts.errors) {
+	if grouping.SumOf(blamed, hostCounts.unconnected) > grouping.SumOf(blamed, hostCounts.errors) {
 		r = connectFailed
 	}
 	c.blame(r, blamed)
@@ -296,7 +296,7 @@ func (a *auditor) addHeld(l *ledger) {
 	}
 	if a.queuesRequests(l) {
 		a.mentionQueue(&c, l)
-	} else if every(blamed, func(h hostCounts) bool { return h.now(hostActive) == 0 }) {
+	} else if grouping.Every(blamed, func(h hostCounts) bool { return h.now(hostActive) == 0 }) {
 		c.Message = fmt.Sprintf("%s accepted no connection %s, and %s to %s must still wait for one",
 			nameHosts(blamed), a.period, escape.Count(int(n), l.unit), l.target)
 		c.Fix = neverConnected.fix

@@ -3,6 +3,8 @@ package diagnose
 import (
 	"fmt"
 	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 // mayBeOfRemovedHosts reports whether most failures of an entry can be those of hosts that /clusters no longer lists. A host's
@@ -12,7 +14,7 @@ func (a *auditor) mayBeOfRemovedHosts(l *ledger, e *entry) bool {
 		return false
 	}
 
-	uncounted := sample{e.n - sumOf(l.hosts, e.blame), e.n}
+	uncounted := sample{e.n - grouping.SumOf(l.hosts, e.blame), e.n}
 	if !uncounted.mostlyFailed() {
 		return false
 	}
@@ -24,7 +26,7 @@ func (a *auditor) mayBeOfRemovedHosts(l *ledger, e *entry) bool {
 	if l.inMesh {
 		sent = l.total
 	}
-	elsewhere := sent - sumOf(l.hosts, func(h hostCounts) int64 { return h.of(hostRequests) })
+	elsewhere := sent - grouping.SumOf(l.hosts, func(h hostCounts) int64 { return h.of(hostRequests) })
 	if a.kind == window && negligible(elsewhere, sent) { // the two pages are not read at the same instant
 		return false
 	}
@@ -42,5 +44,5 @@ func (a *auditor) addFailuresOfRemovedHosts(l *ledger, e *entry, effect Effect) 
 	}
 
 	const format = "; the present hosts count %d of these failures, so the rest may be from hosts that were removed or replaced"
-	e.cause.Message += fmt.Sprintf(format, sumOf(l.hosts, e.blame))
+	e.cause.Message += fmt.Sprintf(format, grouping.SumOf(l.hosts, e.blame))
 }

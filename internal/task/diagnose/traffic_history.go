@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 // pastFailure is a reason for which a few requests failed before the observation, and none during it.
@@ -41,7 +42,7 @@ func (a *auditor) addRareFailures() {
 	}
 	worst := slices.MaxFunc(a.rare, func(x, y pastFailure) int { return cmp.Compare(x.entry.n, y.entry.n) })
 	a.addEntry(worst.ledger, worst.entry, Warning)
-	if others := sumOf(a.rare, func(f pastFailure) int64 { return f.entry.n }) - worst.entry.n; others > 0 {
+	if others := grouping.SumOf(a.rare, func(f pastFailure) int64 { return f.entry.n }) - worst.entry.n; others > 0 {
 		a.note("earlier-failures", "%s counted %s earlier; --observe 0 lists all", a.proxy.Name, escape.Count(int(others), "other failure"))
 	}
 }

@@ -8,8 +8,10 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/model/dnslookup"
 	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -78,8 +80,8 @@ func (q *inquiry) explainAddressFamily(c *Cause, h hostLoad) {
 		return
 	}
 
-	lookup := lookupOf(q.assignment.Cluster)
-	if len(lookup.names) > 0 {
+	lookup := dnslookup.Of(q.assignment.Cluster)
+	if len(lookup.Names) > 0 {
 		c.Message += "; DNS returned that IPv6 address for " + lookup.String()
 		c.Fix = "if the host listens only on IPv4, set dns_lookup_family: V4_ONLY; otherwise " + c.Fix
 	}
@@ -108,7 +110,7 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 	}
 
 	even := 1 / float64(len(peers))
-	observed := float64(busy.total) / float64(sumOf(peers, func(h hostLoad) int64 { return h.total }))
+	observed := float64(busy.total) / float64(grouping.SumOf(peers, func(h hostLoad) int64 { return h.total }))
 	x, evidence := (&walk{diagnosis: q.diagnosis}).explainShare(p, predicted, p.followsWeights())
 	switch {
 	case x.code == hashShare, predicted.Share > (even+observed)/2:
@@ -131,7 +133,7 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 
 // isFarAbove reports whether a host has at least 2.5 times the average requests of the others, and not by chance.
 func (q *inquiry) isFarAbove(busy hostLoad, all []hostLoad) bool {
-	total, others := sumOf(all, func(h hostLoad) int64 { return h.total }), int64(len(all)-1)
+	total, others := grouping.SumOf(all, func(h hostLoad) int64 { return h.total }), int64(len(all)-1)
 	return others > 0 && 2*busy.total*others >= 5*(total-busy.total) && q.rule.exceeds(sample{busy.total, total}, 1/float64(len(all)))
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 )
 
@@ -145,7 +146,7 @@ func (a *auditor) subordinatePanic(l *ledger) {
 func (c *Cause) takeContext(inPanic *Cause, areCurrent bool) {
 	c.absorb(inPanic)
 	c.Message += "; " + inPanic.Message
-	c.Because = union(c.Because, append([]Code{panicMode}, inPanic.Because...))
+	c.Because = grouping.Union(c.Because, append([]Code{panicMode}, inPanic.Because...))
 	if areCurrent {
 		c.Fix += inPanic.relief
 	} else {

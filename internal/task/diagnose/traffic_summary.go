@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -25,13 +26,13 @@ func (a *auditor) summarize() {
 		ended[l.unit] += l.total
 	}
 	requests, connections := ended["request"], ended["connection"]
-	failed := sumOf(serving, (*ledger).failed) + sumOf(serving, (*ledger).closedSilently)
+	failed := grouping.SumOf(serving, (*ledger).failed) + grouping.SumOf(serving, (*ledger).closedSilently)
 	ofWholeProxy := !a.narrowed() && !a.proxy.narrowed
 	if ofWholeProxy {
 		if a.front().shows(answered) { // the clusters also count the calls of filters
 			requests = a.front().of(answered)
 		}
-		failed += sumOf(a.listeners, (*ledger).failed)
+		failed += grouping.SumOf(a.listeners, (*ledger).failed)
 	}
 
 	who, which := "the proxy", ""
@@ -43,7 +44,7 @@ func (a *auditor) summarize() {
 	}
 
 	blind := !a.showsManagers() && len(a.to.stats[admindump.MeshScope]) == 0
-	unexplained := sumOf(serving, func(l *ledger) int64 { return l.unexplained })
+	unexplained := grouping.SumOf(serving, func(l *ledger) int64 { return l.unexplained })
 	if unexplained > 0 && (a.kind != window || failed == 0) {
 		a.note("uncounted-errors", "the hosts of %s have %s that no cluster counted: either gRPC calls failed, or /clusters and /stats were read at different times",
 			who, escape.Count(int(unexplained), "error"))

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/drift"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -18,7 +19,7 @@ func (d *diagnosis) deferUnloadedFailures() {
 
 	for _, c := range d.Causes {
 		isPrediction := c.proxy == "" && c.Effect == Failing && c.Measured == nil
-		if isPrediction && every(proxies, func(p *proxy) bool { return d.isSpared(p, p.withOwnSubject(*c)) }) {
+		if isPrediction && grouping.Every(proxies, func(p *proxy) bool { return d.isSpared(p, p.withOwnSubject(*c)) }) {
 			c.Effect = Warning
 			c.Message = "requests would fail if the proxy loaded the files: " + c.Message
 			c.Fix = "check the files before the proxy loads them: " + c.Fix

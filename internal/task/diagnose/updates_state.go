@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/load/drift"
 	"github.com/edsctl/edsctl/internal/read/admindump"
@@ -139,7 +140,7 @@ func (d *diagnosis) addFailingPolls(p *proxy) {
 		}
 		failed := stats.of(serverErrors)
 		isReported := func(of admindump.Subject) bool { return p.disconnection(of) != nil }
-		if failed == 0 || failed < stats.of(completed) || every(p.Polled[server], isReported) {
+		if failed == 0 || failed < stats.of(completed) || grouping.Every(p.Polled[server], isReported) {
 			continue
 		}
 		var subjects []string

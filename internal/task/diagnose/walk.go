@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/model/tally"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -35,7 +36,7 @@ type walk struct {
 	emptyUnused      []string
 	elsewhere        []string // clusters whose Services may be defined outside the input
 
-	routes, clusters, hosts tally
+	routes, clusters, hosts tally.Tally
 }
 
 // origin is where the requests of a simulation come from.
@@ -87,7 +88,7 @@ func (d *diagnosis) followTraffic() error {
 	w.needed = map[string]bool{}
 	w.weightKeys = map[weightedCluster]string{}
 	w.servedSubsets = examinedSubsets{}
-	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
+	w.routes, w.clusters, w.hosts = tally.New(), tally.New(), tally.New()
 
 	if err := w.checkTables(inv.Assignments); err != nil {
 		return err
@@ -365,8 +366,8 @@ func (w *walk) visit(p *part) {
 	}
 	if r := p.resource; r != nil && !w.reached[r] {
 		w.reached[r], w.examined[r.Name], w.inQuestion = true, true, append(w.inQuestion, r)
-		w.clusters.add(p.proxy, p.Name, 1)
-		w.hosts.add(p.proxy, p.Name, countHosts(r.Assignment))
+		w.clusters.Add(p.proxy, p.Name, 1)
+		w.hosts.Add(p.proxy, p.Name, countHosts(r.Assignment))
 		w.addRemovedHosts(p)
 		if w.narrowed() && slices.ContainsFunc(r.ProxyState(), func(s diag.Problem) bool { return s.Rule == admindump.SecretMissing }) {
 			w.lacksSecret = true
@@ -376,9 +377,9 @@ func (w *walk) visit(p *part) {
 
 // summarize says once what applies to many clusters.
 func (w *walk) summarize() {
-	w.Checked.Routes += w.routes.total()
-	w.Checked.Clusters += w.clusters.total()
-	w.Checked.Hosts += w.hosts.total()
+	w.Checked.Routes += w.routes.Total()
+	w.Checked.Clusters += w.clusters.Total()
+	w.Checked.Hosts += w.hosts.Total()
 	if len(w.emptyUnused) > 0 && len(w.inv.Sidecars) == 0 { // in a mesh, another caller may have a route
 		slices.Sort(w.emptyUnused)
 		w.note("empty-unused", "no route leads to these clusters without hosts: %s", phrase.List(slices.Compact(w.emptyUnused), phrase.Few))

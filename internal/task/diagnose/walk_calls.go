@@ -14,7 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/engine/route"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/model/clusterref"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/admindump"
@@ -51,7 +51,7 @@ type chainFilter struct {
 }
 
 // passFilters records the filters that the requests of a split pass, and the clusters that those call.
-func (w *walk) passFilters(p *workspace.Proxy, split *simulate.Split, found *calls) {
+func (w *walk) passFilters(p *routing.Proxy, split *simulate.Split, found *calls) {
 	chain := p.ChainOf(split)
 	isAsked := w.asksAboutRoute(split)
 	if chain != nil && isAsked {
@@ -198,7 +198,7 @@ func (w *walk) isNeededCall(from origin) bool {
 }
 
 // examineCalls examines each cluster that filters call, for the filter that suffers most from its failure.
-func (w *walk) examineCalls(p *workspace.Proxy, found *calls, o *simulate.Options) error {
+func (w *walk) examineCalls(p *routing.Proxy, found *calls, o *simulate.Options) error {
 	slices.SortStableFunc(found.all, func(a, b call) int { return a.effect.rank() - b.effect.rank() })
 	done := map[string]bool{"": true}
 	for _, c := range found.all {

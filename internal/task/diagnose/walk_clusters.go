@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/model/dnslookup"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/remedy"
 	"github.com/edsctl/edsctl/internal/model/subscription"
@@ -193,7 +194,7 @@ func (w *walk) explainEmpty(p *part) {
 		c.raise(effect)
 		if c.Code == warming && selector.UsesDNS(r) && !c.namesLookup { // several routes may lead here
 			c.namesLookup = true
-			c.Message += "; it looks up " + lookupOf(r.Cluster).String()
+			c.Message += "; it looks up " + dnslookup.Of(r.Cluster).String()
 		}
 		return
 	}
@@ -217,9 +218,9 @@ func (w *walk) explainEmpty(p *part) {
 	switch {
 	case state == nil:
 	case selector.UsesDNS(r):
-		lookup := lookupOf(r.Cluster)
+		lookup := dnslookup.Of(r.Cluster)
 		c.Message = fmt.Sprintf("cluster %q has no hosts, because DNS has returned no address for %s", p.Name, lookup)
-		c.Fix = lookup.fix()
+		c.Fix = lookup.Fix()
 	case kind == "" && (r.Shape.ListsHosts() || r.Shape == eds.ShapeConfigDump):
 		c.Message = fmt.Sprintf("cluster %q has no hosts, so requests to it fail unless it is an aggregate or ORIGINAL_DST cluster", p.Name)
 		if w.Name == "" {

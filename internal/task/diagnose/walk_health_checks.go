@@ -8,6 +8,8 @@ import (
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 // describeCheck names the active health check of a host by what it sends and where, as far as the input shows.
@@ -122,7 +124,7 @@ func (p *part) withIdleInterval(x explanation) explanation {
 // neverConnected reports whether the counters show that the cluster has made no connection besides those of health checks.
 func (p *part) neverConnected() bool {
 	isUnused := func(s *adminv3.SimpleMetric) bool { return s.GetName() == hostConnections && s.GetValue() == 0 }
-	return p.stats.now(attempts, unconnectable) == 0 && every(p.hosts, func(h host) bool { return slices.ContainsFunc(h.status.GetStats(), isUnused) })
+	return p.stats.now(attempts, unconnectable) == 0 && grouping.Every(p.hosts, func(h host) bool { return slices.ContainsFunc(h.status.GetStats(), isUnused) })
 }
 
 const fixCheckHandshake = "check that the checked port expects TLS, and its certificate; " +

@@ -7,6 +7,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -76,7 +77,7 @@ func describeRemoval(p *part, removed *hostGroup) string {
 	isHeldTwice := func(address string) bool { return len(copies[address]) > 1 }
 	subject := removed.subject(p.Name, "was", "were")
 	switch {
-	case every(removed.addresses, isHeldTwice):
+	case grouping.Every(removed.addresses, isHeldTwice):
 		return subject + " replaced by a second host with the same address and another health_check_config"
 	case slices.ContainsFunc(removed.addresses, isHeldTwice):
 		return subject + " removed by the control plane, or replaced by a second host with another health_check_config"

@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/route"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -27,7 +27,7 @@ type routeLimit struct {
 }
 
 // routeLimits returns, for each cluster, the limit of the flow that gives it most. Only a question about hosts needs them.
-func (w *walk) routeLimits(p *workspace.Proxy, flows []*route.Flow, runtime map[string]*structpb.Value, o *simulate.Options) map[string]routeLimit {
+func (w *walk) routeLimits(p *routing.Proxy, flows []*route.Flow, runtime map[string]*structpb.Value, o *simulate.Options) map[string]routeLimit {
 	if w.Endpoints == nil {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (w *walk) routeLimits(p *workspace.Proxy, flows []*route.Flow, runtime map[
 }
 
 // mayGetOtherRequests reports whether an unknown route, a mirror, an aggregate cluster or a filter may also lead to a cluster.
-func mayGetOtherRequests(p *workspace.Proxy, cluster string) bool {
+func mayGetOtherRequests(p *routing.Proxy, cluster string) bool {
 	if !p.HasAllSenders() || len(p.Mirrors(cluster)) > 0 {
 		return true
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/route"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -90,7 +90,7 @@ func (w *walk) explainTargets(shares routeShares, proxy string) {
 }
 
 // addMissingMirrors warns of the clusters that a running Envoy lacks, although its routes copy requests to them.
-func (w *walk) addMissingMirrors(p *workspace.Proxy) {
+func (w *walk) addMissingMirrors(p *routing.Proxy) {
 	for _, cluster := range p.MirrorClusters() {
 		if w.Client != diag.Envoy || !p.Lacks(cluster) {
 			continue

@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/istio"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/model/subscription"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -28,7 +28,7 @@ type requestPath struct {
 }
 
 // followRoutes examines each cluster that a route leads to, once for each subset that the routes select.
-func (w *walk) followRoutes(p *workspace.Proxy) error {
+func (w *walk) followRoutes(p *routing.Proxy) error {
 	o := w.options(p.SimulationOptions(nil))
 	runtime, seen := route.Runtime(p.Bootstrap, o), map[string]bool{}
 	flows, found := p.Flows(""), &calls{seen: map[chainFilter]bool{}}
@@ -39,7 +39,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	from := w.originOf(p)
 	from.limits = w.routeLimits(p, flows, runtime, o)
 	for _, flow := range flows {
-		w.routes.add(w.runningProxy(p.File), flow.Name, 1)
+		w.routes.Add(w.runningProxy(p.File), flow.Name, 1)
 		split := flow.Split(w.Client, runtime, o)
 		if split.Untraced > 0 || !flow.Known() {
 			w.routesKnown[p.Deployment] = false
@@ -81,7 +81,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 }
 
 // originOf returns what the flows of a proxy have in common. It reads the whole bootstrap.
-func (w *walk) originOf(p *workspace.Proxy) origin {
+func (w *walk) originOf(p *routing.Proxy) origin {
 	hasBootstrap := p.Bootstrap != nil && p.Bootstrap.Message != nil
 	return origin{
 		proxy: w.runningProxy(p.File), routed: true, chains: p.Chains(),
@@ -90,7 +90,7 @@ func (w *walk) originOf(p *workspace.Proxy) origin {
 }
 
 // missingRoutes accounts for a listener whose route configuration is not in the input.
-func (w *walk) missingRoutes(p *workspace.Proxy, flow *route.Flow) {
+func (w *walk) missingRoutes(p *routing.Proxy, flow *route.Flow) {
 	name := flow.RouteConfigName()
 	if name == "" {
 		return
@@ -103,7 +103,7 @@ func (w *walk) missingRoutes(p *workspace.Proxy, flow *route.Flow) {
 }
 
 // addShadowedRoutes adds the routes that are never chosen. If taken is not nil, it adds only those that its route hides.
-func (w *walk) addShadowedRoutes(p *workspace.Proxy, taken *simulate.Route) {
+func (w *walk) addShadowedRoutes(p *routing.Proxy, taken *simulate.Route) {
 	seen := map[string]bool{}
 	for _, chain := range p.Chains() {
 		name := chain.Config.GetName()
@@ -175,7 +175,7 @@ func (w *walk) explainShadowedCluster(p *part) bool {
 }
 
 // followRequest examines the way of the question's request through one proxy.
-func (w *walk) followRequest(p *workspace.Proxy) error {
+func (w *walk) followRequest(p *routing.Proxy) error {
 	flow, err := p.Find(*w.Request, w.Listener)
 	if errors.Is(err, istio.ErrNoListener) {
 		w.path.followed = true
@@ -195,7 +195,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 		return nil
 	}
 
-	w.routes.add(w.runningProxy(p.File), flow.Name, 1)
+	w.routes.Add(w.runningProxy(p.File), flow.Name, 1)
 	o := w.options(p.SimulationOptions(nil))
 	runtime := route.Runtime(p.Bootstrap, o)
 	split := flow.Split(w.Client, runtime, o)

@@ -6,7 +6,7 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -14,7 +14,7 @@ import (
 type weightedCluster struct{ proxy, name string }
 
 // findWeightKeys records the runtime keys that override the weights in a proxy's routes.
-func (w *walk) findWeightKeys(p *workspace.Proxy) {
+func (w *walk) findWeightKeys(p *routing.Proxy) {
 	if w.Client != diag.Envoy {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/internal/model/policy"
@@ -65,7 +66,7 @@ func (w *walk) explainShares(p *part) {
 			together = ""
 		}
 		subject := g.subject(p.Name, "would get", "would "+together+"get")
-		if every(g.addresses, counted.has) {
+		if grouping.Every(g.addresses, counted.has) {
 			subject = g.subject(p.Name, "got", "together got") + " " + counted.describe(g.addresses) + "; the prediction is"
 		}
 

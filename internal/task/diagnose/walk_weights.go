@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -30,7 +31,7 @@ func fixLocalityWeights(r *eds.Resource) string {
 		splits = splits || entries[g.GetPriority()] > 1
 	}
 	unweighted := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLoadBalancingWeight() == nil }
-	if !splits || every(groups, unweighted) {
+	if !splits || grouping.Every(groups, unweighted) {
 		return ""
 	}
 	var steps []string

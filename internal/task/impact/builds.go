@@ -328,5 +328,5 @@ func addBuildFaults(report *result.Report, before, after side.Side, o match.Opti
 // mayBeForProxy is false for a file, such as a Secret, that has neither Envoy's configuration nor a workload.
 func mayBeForProxy(tree input.Tree, name string) bool {
 	text, err := tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
-	return err != nil || workspace.MentionsEnvoy(text) || skim.ContainsAny(text, "containers", "cluster_name", "clusterName")
+	return err != nil || skim.MentionsEnvoy(text) || skim.ContainsAny(text, "containers", "cluster_name", "clusterName")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/engine/standing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/config"
@@ -112,7 +113,7 @@ type breachID struct {
 	isCertain  bool
 }
 
-func idOfBreach(b workspace.Breach) breachID {
+func idOfBreach(b standing.Breach) breachID {
 	id := breachID{assertion: b.Assertion, isCertain: b.Unknown == nil}
 	if b.Resource != nil {
 		id.file, id.name = b.Resource.File, b.Resource.Name
@@ -150,7 +151,7 @@ func (p *placement) brokenAssertions(before, after side.Side) (results []*result
 	return results, nil
 }
 
-func (p *placement) resultOf(b workspace.Breach, f diag.Finding) *result.Result {
+func (p *placement) resultOf(b standing.Breach, f diag.Finding) *result.Result {
 	r := result.New(cmp.Or(f.Resource, b.Pattern), "", f.File)
 	r.Environments = p.declared(b.Environments)
 	r.IsUnlisted = len(r.Environments) == 0

@@ -119,7 +119,7 @@ func (p *syncPlan) newPlace(h *hostlist.Host) (hostlist.Place, error) {
 
 	place := p.withRegion(h.Place)
 	group := completed(place, nil)
-	peers := where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == group.GetPriority() })
+	peers := grouping.Where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == group.GetPriority() })
 	isKnownRegion := h.Place.Priority != nil && p.withRegionOfZone(h.Place, p.groups).Region != nil
 	if isAbroad(h.Place, peers) && !isKnownRegion {
 		zone := *h.Place.Zone
@@ -130,7 +130,7 @@ func (p *syncPlan) newPlace(h *hostlist.Host) (hostlist.Place, error) {
 }
 
 func (p *syncPlan) groupsIn(region string) []*endpointv3.LocalityLbEndpoints {
-	return where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return regionOf(g) == region })
+	return grouping.Where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return regionOf(g) == region })
 }
 
 // isAbroad reports whether a place has no region, and a zone that is spelled like those of a region other than its peers'.
@@ -142,9 +142,9 @@ func isAbroad(place hostlist.Place, peers []*endpointv3.LocalityLbEndpoints) boo
 func (p *syncPlan) withRegion(place hostlist.Place) hostlist.Place {
 	priority := completed(place, nil).GetPriority()
 	hasPriority := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == priority }
-	place = p.withRegionOfZone(place, preferring(p.groups, hasPriority))
+	place = p.withRegionOfZone(place, grouping.Preferring(p.groups, hasPriority))
 
-	regions := grouping.Map(where(p.groups, hasPriority), regionOf)
+	regions := grouping.Map(grouping.Where(p.groups, hasPriority), regionOf)
 	if place.Region == nil && len(slices.Compact(regions)) == 1 {
 		place.Region = &regions[0]
 	}

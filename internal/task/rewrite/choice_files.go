@@ -79,7 +79,7 @@ func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (
 
 	// The load_assignment of an EDS cluster gets no traffic, so it does not compete with the cluster's file.
 	inline := slices.DeleteFunc(c.candidatesIn(s, own), func(r *eds.Resource) bool { return r.Superseded })
-	alsoMatched := where(loaded, func(l workspace.Loaded) bool { return selectors.AnyMatches(l.Resource) })
+	alsoMatched := grouping.Where(loaded, func(l workspace.Loaded) bool { return selectors.AnyMatches(l.Resource) })
 	selectsLoadedHost := len(selectors) > 0 && len(alsoMatched) > 0
 	if c.isUnqualified() && selectors.AllMatchIn(inline) && !selectsLoadedHost {
 		warnings = append(warnings, c.alsoMeant(alsoMatched)...)

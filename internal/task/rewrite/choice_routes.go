@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/load/workspace"
@@ -45,7 +46,7 @@ func (c Choice) RouteFiles(ctx context.Context, s *Scope, cluster string) ([]*in
 // referencedConfigs returns the files outside the scope from which the named files load listeners or routes.
 func (s *Scope) referencedConfigs(ctx context.Context, loaded []*workspace.File) (files []*input.File) {
 	isKnown := pathSet(s.Inputs)
-	for _, f := range where(loaded, func(f *workspace.File) bool { return f.Named }) {
+	for _, f := range grouping.Where(loaded, func(f *workspace.File) bool { return f.Named }) {
 		for _, config := range f.Configs {
 			name := config.Entry.File
 			if isKnown[workspace.AbsPath(name)] {

@@ -103,11 +103,11 @@ func (v rehearsedView) warmUpConcerns(state hostload.WarmUp, limit float64) (fou
 // summarize describes the worst concern of each kind, and names the other subsets that share it.
 func summarize(all []concern) (warnings diag.Notes) {
 	for kind := range mildRisk {
-		same := where(all, func(c concern) bool { return c.kind == kind })
+		same := grouping.Where(all, func(c concern) bool { return c.kind == kind })
 		if len(same) == 0 {
 			continue
 		}
-		certain := preferring(same, func(c concern) bool { return !c.view.assumed })
+		certain := grouping.Preferring(same, func(c concern) bool { return !c.view.assumed })
 		worst := slices.MaxFunc(certain, func(a, b concern) int { return cmp.Compare(a.size, b.size) })
 		if slices.ContainsFunc(same, func(c concern) bool {
 			return c.text == worst.text && c.view.mode != "" && c.view.mode != worst.view.mode
@@ -118,7 +118,7 @@ func summarize(all []concern) (warnings diag.Notes) {
 		if kind == warmUpPanic || kind == warmUpFailover {
 			text += "; add hosts only once they answer"
 		}
-		others := where(same, func(c concern) bool { return c.view.requests() != worst.view.requests() })
+		others := grouping.Where(same, func(c concern) bool { return c.view.requests() != worst.view.requests() })
 		if names := grouping.Map(others, func(c concern) string { return c.view.requests() }); len(names) > 0 {
 			text += "; this also affects " + phrase.List(slices.Compact(names), phrase.Few)
 		}

@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/engine/author/convert"
 	"github.com/edsctl/edsctl/internal/load/workspace"
@@ -62,7 +63,7 @@ func WriteHosts(hosts []*hostlist.Host, replaced *eds.File, users []*workspace.A
 // WithSharedPort gives the hosts without a port the one that the others have.
 func WithSharedPort(hosts []*hostlist.Host) ([]*hostlist.Host, error) {
 	others := &endpointv3.LocalityLbEndpoints{}
-	for _, h := range where(hosts, func(h *hostlist.Host) bool { return !h.NeedsPort }) {
+	for _, h := range grouping.Where(hosts, func(h *hostlist.Host) bool { return !h.NeedsPort }) {
 		others.LbEndpoints = append(others.LbEndpoints, h.Endpoint)
 	}
 	return withPorts(hosts, &endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{others}})

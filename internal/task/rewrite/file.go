@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/fserror"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/engine/author"
+	"github.com/edsctl/edsctl/internal/load/referrer"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/internal/model/policy"
@@ -30,11 +31,11 @@ type File struct {
 
 	ws         *workspace.Workspace
 	in         *input.File
-	report     *validate.Report // computed on first use
-	isFilled   bool             // see FillPlaceholders
-	withRoutes bool             // the edit changes routes
-	gaining    []string         // the clusters to which those routes send more requests
-	referrer   *Referrer        // of an Output
+	report     *validate.Report   // computed on first use
+	isFilled   bool               // see FillPlaceholders
+	withRoutes bool               // the edit changes routes
+	gaining    []string           // the clusters to which those routes send more requests
+	referrer   *referrer.Referrer // of an Output
 	isOutput   bool
 	accepted   *eds.File // a version that Review found every client to accept
 

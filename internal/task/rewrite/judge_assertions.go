@@ -3,6 +3,7 @@ package rewrite
 import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/assertion"
+	"github.com/edsctl/edsctl/internal/engine/standing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -13,7 +14,7 @@ import (
 // repair may take several steps.
 func (f *File) judgeAssertions(after *eds.File, v *Verdict) (refusal *Refusal) {
 	now, err := f.ws.BreachesIn(after, f.Profile)
-	var was []workspace.Breach
+	var was []standing.Breach
 	if len(now) > 0 {
 		was, err = f.ws.BreachesIn(f.File.File, f.Profile)
 	}
@@ -25,8 +26,8 @@ func (f *File) judgeAssertions(after *eds.File, v *Verdict) (refusal *Refusal) {
 		assertion *config.Assertion
 		name      string
 	}
-	identify := func(b workspace.Breach) identity { return identity{b.Assertion, b.Resource.Name} }
-	wasFalse := grouping.Set(where(was, func(b workspace.Breach) bool { return b.Unknown == nil }), identify)
+	identify := func(b standing.Breach) identity { return identity{b.Assertion, b.Resource.Name} }
+	wasFalse := grouping.Set(grouping.Where(was, func(b standing.Breach) bool { return b.Unknown == nil }), identify)
 
 	for _, b := range now {
 		switch finding := f.ws.FindingOf(b); {

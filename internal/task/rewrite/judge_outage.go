@@ -6,6 +6,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/load/workspace"
@@ -42,7 +43,7 @@ func (j *judgement) outage(f *File) *Refusal {
 	}
 
 	// The routes of the new version count, because they may have left a subset together with its hosts.
-	inUse := where(f.viewpoints(j.settings, []*workspace.Assignment{j.now}), func(v viewpoint) bool { return !v.assumed })
+	inUse := grouping.Where(f.viewpoints(j.settings, []*workspace.Assignment{j.now}), func(v viewpoint) bool { return !v.assumed })
 	for _, v := range j.unserved {
 		if !slices.ContainsFunc(inUse, func(now viewpoint) bool { return now.subset == v.subset }) {
 			continue
@@ -75,12 +76,12 @@ func (j *judgement) findUnservedWithSmallTables(f *File) error {
 // isSpare reports whether the cluster of an assignment may lose all its hosts, in every proxy that has it.
 func (f *File) isSpare(a *workspace.Assignment) bool {
 	name := a.ClusterName()
-	proxies := where(f.ws.ClusterDeployments(), func(d *deployment.Deployment) bool { return d != nil && d.Assignment(name) != nil })
+	proxies := grouping.Where(f.ws.ClusterDeployments(), func(d *deployment.Deployment) bool { return d != nil && d.Assignment(name) != nil })
 	if len(proxies) == 0 || a.Cluster.File == f.Name && len(f.Configs) > 0 { // then the routes may be changing too
 		proxies = []*deployment.Deployment{a.Deployment}
 	}
 
-	return every(proxies, func(d *deployment.Deployment) bool {
+	return grouping.Every(proxies, func(d *deployment.Deployment) bool {
 		return d != nil && d.Assignment(name) != nil && (d.IsOnlyMember(name) || d.IsIdle(d.Assignment(name), a.Validation.Clients))
 	})
 }
@@ -112,7 +113,7 @@ func (f *File) removedCluster(pairs []versions, after *eds.File) *Refusal {
 func (f *File) emptyDestination(after *eds.File) *Refusal {
 	destinations := after.Used()
 	for _, cluster := range f.gaining {
-		destinations = append(destinations, where(f.Uses.DestinationsOf(f.Name, cluster), func(r *eds.Resource) bool { return r.File != f.Name })...)
+		destinations = append(destinations, grouping.Where(f.Uses.DestinationsOf(f.Name, cluster), func(r *eds.Resource) bool { return r.File != f.Name })...)
 	}
 
 	for _, r := range destinations {

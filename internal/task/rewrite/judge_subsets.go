@@ -20,7 +20,7 @@ func (j *judgement) affected(views []viewpoint) []viewpoint {
 		return views
 	}
 	changed := slices.Concat(endpointsOf(changes, j.was.Assignment), endpointsOf(changes, j.now.Assignment))
-	return where(views, func(v viewpoint) bool {
+	return grouping.Where(views, func(v viewpoint) bool {
 		isMember := func(e *endpointv3.LbEndpoint) bool { return hasMetadata(e, v.options.MetadataMatch) }
 		return !v.hasOwnHosts || slices.ContainsFunc(changed, isMember)
 	})
@@ -28,11 +28,11 @@ func (j *judgement) affected(views []viewpoint) []viewpoint {
 
 // findUnselected looks for new hosts that are in none of the subsets that get requests.
 func (j *judgement) findUnselected(views []viewpoint) error {
-	views = where(views, func(v viewpoint) bool { return v.knowsAllRoutes })
+	views = grouping.Where(views, func(v viewpoint) bool { return v.knowsAllRoutes })
 	if len(views) == 0 {
 		return nil
 	}
-	hosts := endpointsOf(where(j.changes.Changes, func(c diff.Change) bool { return c.Kind == diff.Added }), j.now.Assignment)
+	hosts := endpointsOf(grouping.Where(j.changes.Changes, func(c diff.Change) bool { return c.Kind == diff.Added }), j.now.Assignment)
 	for _, v := range j.affected(views) {
 		if len(hosts) == 0 {
 			break
@@ -41,7 +41,7 @@ func (j *judgement) findUnselected(views []viewpoint) error {
 		if err != nil || result.Subset == nil {
 			return err
 		}
-		hosts = where(hosts, func(e *endpointv3.LbEndpoint) bool {
+		hosts = grouping.Where(hosts, func(e *endpointv3.LbEndpoint) bool {
 			return result.Subset.Hosts == 0 || !hasMetadata(e, result.Subset.Match)
 		})
 	}
@@ -61,7 +61,7 @@ func endpointsOf(changes []diff.Change, cla *endpointv3.ClusterLoadAssignment) (
 		named[c.Address] = true
 	}
 	for _, g := range cla.GetEndpoints() {
-		found = append(found, where(g.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool { return named[addressOf(e)] })...)
+		found = append(found, grouping.Where(g.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool { return named[addressOf(e)] })...)
 	}
 	return found
 }

@@ -15,10 +15,10 @@ import (
 // opens its priority gets 1: gRPC needs some weight, and it competes with no other.
 func (p *syncPlan) weightOfNewLocality(priority uint32) (weight *wrapperspb.UInt32Value, isAmbiguous bool) {
 	inPriority := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == priority }
-	peers := where(p.old.GetEndpoints(), inPriority)
+	peers := grouping.Where(p.old.GetEndpoints(), inPriority)
 	isNewPriority := !slices.ContainsFunc(peers, canonical.HasHosts)
 	if len(peers) == 0 {
-		peers = where(p.groups, inPriority) // those that this edit has added
+		peers = grouping.Where(p.groups, inPriority) // those that this edit has added
 	}
 
 	weights := localityWeights(peers)
@@ -46,5 +46,5 @@ func (p *syncPlan) weightOfNewLocality(priority uint32) (weight *wrapperspb.UInt
 // localityWeights returns the distinct weights of the groups that have one.
 func localityWeights(groups []*endpointv3.LocalityLbEndpoints) []uint32 {
 	weights := grouping.Map(groups, canonical.LocalityWeight)
-	return grouping.Distinct(where(weights, func(weight uint32) bool { return weight > 0 }))
+	return grouping.Distinct(grouping.Where(weights, func(weight uint32) bool { return weight > 0 }))
 }

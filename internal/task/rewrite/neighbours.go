@@ -10,6 +10,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 func addressOf(e *endpointv3.LbEndpoint) string {
@@ -61,7 +62,7 @@ func (r weightRange) String() string {
 
 // commonLabels returns the labels that all of them have.
 func (n neighbours) commonLabels() []label {
-	return where(labelsOf(n[0]), func(l label) bool {
-		return every(n, func(e *endpointv3.LbEndpoint) bool { return l.valueIn(e) != nil })
+	return grouping.Where(labelsOf(n[0]), func(l label) bool {
+		return grouping.Every(n, func(e *endpointv3.LbEndpoint) bool { return l.valueIn(e) != nil })
 	})
 }

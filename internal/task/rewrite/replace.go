@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
@@ -52,9 +53,9 @@ func (f *File) ReplaceVerb(r *Replace) author.Verb {
 
 // placeSuccessors puts each new host in the place of the old one, unless that has to stay for now.
 func (p *syncPlan) placeSuccessors() error {
-	for _, h := range where(p.hosts, func(h *syncedHost) bool { return h.predecessor != nil }) {
+	for _, h := range grouping.Where(p.hosts, func(h *syncedHost) bool { return h.predecessor != nil }) {
 		if h.predecessor.next == nil {
-			p.hosts = where(p.hosts, func(other *syncedHost) bool { return other != h })
+			p.hosts = grouping.Where(p.hosts, func(other *syncedHost) bool { return other != h })
 			p.hosts = slices.Insert(p.hosts, slices.Index(p.hosts, h.predecessor), h)
 		} else if socket := socketOf(h.next); socket != nil && socket.GetPortValue() == 0 {
 			return errors.New("the new address needs a port, because that of the old one is not a number")
@@ -67,8 +68,8 @@ func (p *syncPlan) placeSuccessors() error {
 // doubtful if the user has given up on an earlier successor, so the old host then waits for another run.
 func (p *syncPlan) reviewReplacement() {
 	addsHost := slices.ContainsFunc(p.hosts, func(h *syncedHost) bool { return h.old == nil })
-	leaving := where(p.hosts, (*syncedHost).isOmitted)
-	for _, h := range where(leaving, func(h *syncedHost) bool { return isLeaving(h.old) && !isDown(h.old) }) {
+	leaving := grouping.Where(p.hosts, (*syncedHost).isOmitted)
+	for _, h := range grouping.Where(leaving, func(h *syncedHost) bool { return isLeaving(h.old) && !isDown(h.old) }) {
 		if addsHost {
 			h.next = h.old
 			p.advise(true, "unfinished-replacement", "an earlier replacement of %s is unfinished; if it added a host that does not answer, remove that one now", h.address)
@@ -98,7 +99,7 @@ func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace
 		}
 	}
 
-	existing, leaving := p.hosts, where(p.hosts, (*syncedHost).isOmitted)
+	existing, leaving := p.hosts, grouping.Where(p.hosts, (*syncedHost).isOmitted)
 	for _, old := range leaving {
 		if !r.New.NeedsPort && old.address != leaving[0].address {
 			return nil, hint.With(fmt.Errorf("%s matches both %s and %s", r.Old, leaving[0].address, old.address), "give the old port too")

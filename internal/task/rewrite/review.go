@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -16,9 +17,9 @@ import (
 func (f *File) Review(after *eds.File, tolerance Tolerance) (v Verdict) {
 	report := f.validate(after)
 	isAccepted := func(r validate.Resource) bool {
-		return every(r.Clients, func(c diag.Client) bool { return r.Verdicts[c].Kind == diag.Accept })
+		return grouping.Every(r.Clients, func(c diag.Client) bool { return r.Verdicts[c].Kind == diag.Accept })
 	}
-	if !f.toleratesOldAPI && every(report.Resources, isAccepted) {
+	if !f.toleratesOldAPI && grouping.Every(report.Resources, isAccepted) {
 		f.accepted = after
 	}
 
@@ -28,7 +29,7 @@ func (f *File) Review(after *eds.File, tolerance Tolerance) (v Verdict) {
 	case tolerance == OldErrors:
 		errs = errs.increasedSince(f.countErrors(f.originalReport()))
 	default:
-		elsewhere := where(f.originalReport().Findings, func(x diag.Finding) bool { return f.isElsewhere(&x, after) })
+		elsewhere := grouping.Where(f.originalReport().Findings, func(x diag.Finding) bool { return f.isElsewhere(&x, after) })
 		// The effects name an error in the bootstrap's own settings, but not one in another cluster.
 		inOtherCluster := func(x diag.Finding) bool { return x.IsInvalid() && x.File == f.Name && !inBootstrap(&x) }
 		if i := slices.IndexFunc(elsewhere, inOtherCluster); i >= 0 {
@@ -151,7 +152,7 @@ func countWarnings(r *validate.Report) counts {
 }
 
 func filter(r *validate.Report, keep func(diag.Finding) bool) []diag.Finding {
-	kept := where(r.Findings, keep)
+	kept := grouping.Where(r.Findings, keep)
 	validate.Sort(kept)
 	return kept
 }

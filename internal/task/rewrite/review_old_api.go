@@ -49,7 +49,7 @@ func (f *File) PlanningSettings(settings Settings) Settings {
 func (f *File) validate(version *eds.File) validate.Report {
 	report := f.validateTolerantly(version)
 	if f.isOutput {
-		report.Findings = where(report.Findings, f.concernsOutput)
+		report.Findings = grouping.Where(report.Findings, f.concernsOutput)
 	}
 	return report
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -61,7 +62,7 @@ func changesLocalityWeight(assignment string, before, after *eds.File) bool {
 // weightsByLocality returns the locality weights of an assignment. A locality has several if the file repeats it.
 func weightsByLocality(f *eds.File, name string) map[string][]uint32 {
 	weights := map[string][]uint32{}
-	for _, r := range where(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
+	for _, r := range grouping.Where(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
 		for _, g := range r.Assignment.GetEndpoints() {
 			locality := canonical.Group(g)
 			weights[locality] = append(weights[locality], g.GetLoadBalancingWeight().GetValue())
@@ -92,7 +93,7 @@ func coversMoreHosts(x diag.Finding, before, after *eds.File) bool {
 // outweighedHosts says for each host of an assignment whether its locality lacks a weight while another of its priority has one.
 func outweighedHosts(f *eds.File, name string) map[string]bool {
 	hosts := map[string]bool{}
-	for _, r := range where(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
+	for _, r := range grouping.Where(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
 		weighted := canonical.WeightedIn(r.Assignment)
 		for _, g := range r.Assignment.GetEndpoints() {
 			isOutweighed := weighted.Outweighs(g)

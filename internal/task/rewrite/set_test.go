@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/read/hostfield"
@@ -187,7 +188,7 @@ func TestDoubledHosts(t *testing.T) {
 			t.Fatal(err)
 		}
 		f := open(t, text, validate.Options{})
-		if warnings := where(f.Unapplied(f.Parse(edited.Data)), isKept); len(warnings) > 0 != tt.isDoubled {
+		if warnings := grouping.Where(f.Unapplied(f.Parse(edited.Data)), isKept); len(warnings) > 0 != tt.isDoubled {
 			t.Errorf("%s, %s: got %v", tt.hosts, tt.setting, warnings)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/shallow"
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
@@ -132,8 +133,8 @@ func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []simula
 	at := func(in *endpointv3.ClusterLoadAssignment, r selector.Ref) *endpointv3.LbEndpoint {
 		return in.Endpoints[r.Group].LbEndpoints[r.Index]
 	}
-	draining := where(refs, func(r selector.Ref) bool { return at(cla, r).GetHealthStatus() == corev3.HealthStatus_DRAINING })
-	if len(draining) == 0 || !every(refs, func(r selector.Ref) bool { return isDown(at(cla, r)) }) {
+	draining := grouping.Where(refs, func(r selector.Ref) bool { return at(cla, r).GetHealthStatus() == corev3.HealthStatus_DRAINING })
+	if len(draining) == 0 || !grouping.Every(refs, func(r selector.Ref) bool { return isDown(at(cla, r)) }) {
 		return solveShift(cla, s.Selector, s.Share, simulators...)
 	}
 	s.Drained = true

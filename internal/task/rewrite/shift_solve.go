@@ -158,7 +158,7 @@ func keepingSplit(problems []*shiftProblem) [][]*shiftProblem {
 		}
 	}
 
-	if every(problems, isWeighted) {
+	if grouping.Every(problems, isWeighted) {
 		return [][]*shiftProblem{everywhere}
 	}
 	return [][]*shiftProblem{whereWeighted, everywhere}

@@ -7,6 +7,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
@@ -137,12 +138,12 @@ func (s *Sync) checkPlausible(list *hostlist.List, p *syncPlan) error {
 	if !hadService {
 		return nil
 	}
-	if every(list.Hosts, func(h *hostlist.Host) bool { return isDown(h.Endpoint) }) {
+	if grouping.Every(list.Hosts, func(h *hostlist.Host) bool { return isDown(h.Endpoint) }) {
 		// If the list is right, no edit helps. More likely its source has failed.
 		return &RefusedError{Reason: "every host in " + s.ListName + " is stopped or down"}
 	}
 
-	replacesAll := every(p.hosts, func(h *syncedHost) bool { return h.old == nil || h.isOmitted() })
+	replacesAll := grouping.Every(p.hosts, func(h *syncedHost) bool { return h.old == nil || h.isOmitted() })
 	if replacesAll && list.OtherService != "" { // as when a service vanishes from a catalog of two
 		err := fmt.Errorf("every row belongs to the service %q, and none is a host of %q", list.OtherService, p.old.GetClusterName())
 		return &ListError{s.ListName, hint.With(err, "if that is the right service, name it with --service")}

@@ -55,15 +55,15 @@ func newHostModel(peers []*syncedHost, isMachine bool) *hostModel {
 	if len(peers) == 0 {
 		return m
 	}
-	others := grouping.Map(preferring(peers, (*syncedHost).isListed), endpointOf)
+	others := grouping.Map(grouping.Preferring(peers, (*syncedHost).isListed), endpointOf)
 	first := others[0].GetEndpoint()
 	m.healthCheck = sharedHealthCheck(others, isMachine)
-	if isMachine && every(others, func(e *endpointv3.LbEndpoint) bool { return e.GetEndpoint().GetHostname() == first.GetHostname() }) {
+	if isMachine && grouping.Every(others, func(e *endpointv3.LbEndpoint) bool { return e.GetEndpoint().GetHostname() == first.GetHostname() }) {
 		m.hostname = first.GetHostname()
 	}
 	m.labels = neighbours(others).commonLabels()
 	for _, l := range m.labels {
-		if value := l.valueIn(others[0]); every(others, func(e *endpointv3.LbEndpoint) bool { return proto.Equal(l.valueIn(e), value) }) {
+		if value := l.valueIn(others[0]); grouping.Every(others, func(e *endpointv3.LbEndpoint) bool { return proto.Equal(l.valueIn(e), value) }) {
 			m.values[l] = value
 		}
 	}

@@ -23,7 +23,7 @@ func (p *syncPlan) settleDownHosts(views []viewpoint) error {
 
 // admitDownHosts leaves out the new hosts that are down if they make requests fail, and warns if they cause failover.
 func (p *syncPlan) admitDownHosts(views []viewpoint) error {
-	ready := where(p.hosts, func(h *syncedHost) bool { return h.old != nil || !h.isReportedDown() })
+	ready := grouping.Where(p.hosts, func(h *syncedHost) bool { return h.old != nil || !h.isReportedDown() })
 	if len(ready) == len(p.hosts) {
 		return nil
 	}
@@ -46,17 +46,17 @@ func (p *syncPlan) admitDownHosts(views []viewpoint) error {
 
 // park keeps stopped machines in the file, drained, if their rows could not restore them when they start again.
 func (p *syncPlan) park(views []viewpoint) error {
-	stopped := where(p.hosts, func(h *syncedHost) bool { return h.isStopped() && !h.isListed() })
+	stopped := grouping.Where(p.hosts, func(h *syncedHost) bool { return h.isStopped() && !h.isListed() })
 	if len(stopped) == 0 {
 		return nil
 	}
 	without, with := p.final(), p.final()
 	weights := grouping.Map(without.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) weightRange { return neighbours(g.GetLbEndpoints()).weights() })
-	stopped = where(stopped, func(h *syncedHost) bool {
+	stopped = grouping.Where(stopped, func(h *syncedHost) bool {
 		e, row := restored(h.old), h.stoppedRow
 		hasWeight := row.Endpoint.GetLoadBalancingWeight() != nil || weightOf(e) == weights[h.from].usual
-		hasLabels := every(labelsOf(e), func(l label) bool { return l.valueIn(row.Endpoint) != nil })
-		return !hasWeight || !hasLabels || len(where(p.groups, row.Place.Matches)) > 1
+		hasLabels := grouping.Every(labelsOf(e), func(l label) bool { return l.valueIn(row.Endpoint) != nil })
+		return !hasWeight || !hasLabels || len(grouping.Where(p.groups, row.Place.Matches)) > 1
 	})
 	for _, h := range stopped {
 		appendEndpoint(with, h.from, withHealth(h.old, corev3.HealthStatus_DRAINING))
@@ -99,7 +99,7 @@ func (p *syncPlan) markStopped(rows []*hostlist.Host) {
 		machine := machineOf(row.Endpoint)
 		machines[machine] = append(machines[machine], row)
 	}
-	for _, h := range where(p.hosts, (*syncedHost).isOmitted) {
+	for _, h := range grouping.Where(p.hosts, (*syncedHost).isOmitted) {
 		own := machines[machineOf(h.old)]
 		for _, row := range own {
 			if row.NeedsPort || addressOf(row.Endpoint) == h.address {
@@ -125,7 +125,7 @@ func (p *syncPlan) reduceToRepairs(withNew bool) {
 	if !withNew {
 		p.groups = p.groups[:len(p.old.GetEndpoints())]
 	}
-	p.hosts = where(p.hosts, func(h *syncedHost) bool {
+	p.hosts = grouping.Where(p.hosts, func(h *syncedHost) bool {
 		isReplacement := withNew && !h.isReportedDown()
 		return h.old != nil || isReplacement
 	})

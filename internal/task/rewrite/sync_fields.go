@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/read/hostfield"
 	"github.com/edsctl/edsctl/internal/read/hostlist"
@@ -125,7 +126,7 @@ func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host, around hostfield.S
 		out = proto.CloneOf(out)
 		out.GetEndpoint().Hostname = name // which EndpointSlices give without a setting
 	}
-	for _, s := range where(listed.Settings, differs) {
+	for _, s := range grouping.Where(listed.Settings, differs) {
 		changed := proto.CloneOf(out)
 		s.Write(changed, around.Changing(e.GetMetadata()))
 		if !proto.Equal(changed, out) {

@@ -77,7 +77,7 @@ func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 	}
 
 	worst.Unlisted, worst.Hosts = p.countUnlisted()
-	worst.Causes = grouping.Map(where(p.advice, func(r Remark) bool { return r.IsWarning }), func(r Remark) string { return r.Text })
+	worst.Causes = grouping.Map(grouping.Where(p.advice, func(r Remark) bool { return r.IsWarning }), func(r Remark) string { return r.Text })
 	worst.AssumesSubset = worstView.assumed
 	worst.DependsOnMode = refusedIn[DefaultMode] != refusedIn[WeightedMode]
 	worst.Reason = worstView.qualify(worst.Reason)
@@ -150,8 +150,8 @@ func sharesStayWithin(was, now *simulate.Result, factor float64) bool {
 
 func withoutDownHosts(r *simulate.Result) *simulate.Result {
 	isUp := func(e simulate.Endpoint) bool { return e.Share == 0 || !hostload.IsDown(e.Health) }
-	if every(r.Endpoints, isUp) {
+	if grouping.Every(r.Endpoints, isUp) {
 		return r
 	}
-	return &simulate.Result{Endpoints: where(r.Endpoints, isUp)}
+	return &simulate.Result{Endpoints: grouping.Where(r.Endpoints, isUp)}
 }

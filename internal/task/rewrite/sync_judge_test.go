@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -43,7 +44,7 @@ func TestSyncWarnings(t *testing.T) {
 		{labelled, plainCluster + withSubsets, "ip,status @1,passing @2,critical", ""},
 	} {
 		s, _, err := syncText(t, fileOf(t, tt.hosts, tt.cluster), tt.list, 2)
-		warnings := where(s.Remarks, func(r Remark) bool { return r.IsWarning })
+		warnings := grouping.Where(s.Remarks, func(r Remark) bool { return r.IsWarning })
 		if err != nil || (len(warnings) == 0) != (tt.want == "") || !strings.Contains(fmt.Sprint(warnings), tt.want) {
 			t.Errorf("%s: got %v, %v; want %q", tt.hosts, warnings, err, tt.want)
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 // peerIndex finds the hosts of the file from which a new host takes its settings.
@@ -29,7 +31,7 @@ func newPeerIndex(p *syncPlan, added []*syncedHost) *peerIndex {
 		machines: map[string][]*syncedHost{}, labelled: map[labelText][]*syncedHost{}, models: map[string]*hostModel{},
 	}
 	listed := map[labelText]bool{}
-	for _, h := range where(slices.Concat(p.hosts, added), (*syncedHost).isListed) {
+	for _, h := range grouping.Where(slices.Concat(p.hosts, added), (*syncedHost).isListed) {
 		for _, l := range labelsOf(h.listed.Endpoint) {
 			listed[labelText{l, l.textIn(h.listed.Endpoint)}] = true
 			if !slices.Contains(x.columns, l) {
@@ -56,7 +58,7 @@ func newPeerIndex(p *syncPlan, added []*syncedHost) *peerIndex {
 // groupOfMachine returns the group that has all other ports of an endpoint's machine, or nil.
 func (x *peerIndex) groupOfMachine(e *endpointv3.LbEndpoint) *endpointv3.LocalityLbEndpoints {
 	ports := x.machines[machineOf(e)]
-	if len(ports) == 0 || !every(ports, func(h *syncedHost) bool { return h.from == ports[0].from }) {
+	if len(ports) == 0 || !grouping.Every(ports, func(h *syncedHost) bool { return h.from == ports[0].from }) {
 		return nil
 	}
 	return x.plan.groups[ports[0].from]
@@ -73,7 +75,7 @@ func (x *peerIndex) modelFor(added *syncedHost) *hostModel {
 	if x.models[key] == nil {
 		ports := x.machines[machine]
 		m := x.modelOfPeers(added.to, ports, labels)
-		m.isDrained = len(ports) > 0 && every(ports, func(h *syncedHost) bool { return isDrainedByUser(h.old) })
+		m.isDrained = len(ports) > 0 && grouping.Every(ports, func(h *syncedHost) bool { return isDrainedByUser(h.old) })
 		x.models[key] = m
 	}
 	return x.models[key]
@@ -103,28 +105,28 @@ func (x *peerIndex) labelsFor(e *endpointv3.LbEndpoint) (labels []labelText) {
 			replaced = append(replaced, labelText{l, x.retired[l][0]})
 		}
 	}
-	return append(labels, where(replaced, func(key labelText) bool { return x.labelled[key][0].hasLabels(labels) })...)
+	return append(labels, grouping.Where(replaced, func(key labelText) bool { return x.labelled[key][0].hasLabels(labels) })...)
 }
 
 func (h *syncedHost) hasLabels(labels []labelText) bool {
-	return every(labels, func(l labelText) bool { return l.textIn(h.old) == l.text })
+	return grouping.Every(labels, func(l labelText) bool { return l.textIn(h.old) == l.text })
 }
 
 func (x *peerIndex) peersOf(group int, ports []*syncedHost, labels []labelText) (peers []*syncedHost, isMachine bool) {
 	hasLabels := func(h *syncedHost) bool { return h.hasLabels(labels) }
 	isReplaced := func(h *syncedHost) bool { return !h.isListed() }
 	// A port that stays, with other labels, is another service of that machine, such as the stable one beside a canary.
-	if ports = where(ports, func(h *syncedHost) bool { return hasLabels(h) || isReplaced(h) }); len(ports) > 0 {
-		return preferring(preferring(ports, hasLabels), isReplaced), true
+	if ports = grouping.Where(ports, func(h *syncedHost) bool { return hasLabels(h) || isReplaced(h) }); len(ports) > 0 {
+		return grouping.Preferring(grouping.Preferring(ports, hasLabels), isReplaced), true
 	}
 	inPriority := func(h *syncedHost) bool {
 		return x.plan.groups[h.from].GetPriority() == x.plan.groups[group].GetPriority()
 	}
 	if len(labels) > 0 {
 		rarest := slices.MinFunc(labels, func(a, b labelText) int { return len(x.labelled[a]) - len(x.labelled[b]) })
-		peers = preferring(preferring(x.labelled[rarest], hasLabels), inPriority)
+		peers = grouping.Preferring(grouping.Preferring(x.labelled[rarest], hasLabels), inPriority)
 	} else {
-		peers = where(x.hosts, inPriority)
+		peers = grouping.Where(x.hosts, inPriority)
 	}
-	return preferring(peers, func(h *syncedHost) bool { return h.from == group }), false
+	return grouping.Preferring(peers, func(h *syncedHost) bool { return h.from == group }), false
 }

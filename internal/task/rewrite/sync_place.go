@@ -131,7 +131,7 @@ func (p *syncPlan) withRegionOfZone(place hostlist.Place, peers []*endpointv3.Lo
 func (p *syncPlan) possiblePlaces(place hostlist.Place, models []*endpointv3.LocalityLbEndpoints) (candidates []*endpointv3.LocalityLbEndpoints) {
 	known := p.withRegionOfZone(place, models)
 	inRegion := hostlist.Place{Region: known.Region}
-	for _, model := range preferring(models, inRegion.Matches) {
+	for _, model := range grouping.Preferring(models, inRegion.Matches) {
 		group := completed(known, model)
 		if !slices.ContainsFunc(candidates, func(g *endpointv3.LocalityLbEndpoints) bool { return samePlace(g, group) }) {
 			candidates = append(candidates, group)

@@ -107,7 +107,7 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assig
 
 	p := planOf(cla, users)
 	list = grouping.Map(list, p.written)
-	running, err := withPorts(where(list, func(h *hostlist.Host) bool { return !h.IsStopped() }), cla)
+	running, err := withPorts(grouping.Where(list, func(h *hostlist.Host) bool { return !h.IsStopped() }), cla)
 	if err != nil {
 		return nil, hint.With(err, "give one with --port, or in the list")
 	}
@@ -116,7 +116,7 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assig
 	if err != nil {
 		return nil, err
 	}
-	p.markStopped(where(list, (*hostlist.Host).IsStopped))
+	p.markStopped(grouping.Where(list, (*hostlist.Host).IsStopped))
 	return p, p.add(added)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -52,7 +53,7 @@ func (r *rehearsal) simulate(v viewpoint, cla *endpointv3.ClusterLoadAssignment)
 }
 
 func (r *rehearsal) passesGate() bool {
-	return every(r.run(), func(c concern) bool { return c.kind > warmUpHarm })
+	return grouping.Every(r.run(), func(c concern) bool { return c.kind > warmUpHarm })
 }
 
 // isSafe reports whether the run does no harm even if the hosts that it adds do not answer yet.

@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 )
 
@@ -137,7 +138,7 @@ func (p *syncPlan) advance(r *rehearsal, arrivals, departures []change) bool {
 	} else {
 		makeMost(arrivals, r.passesGate)
 	}
-	if every(arrivals, change.isMade) {
+	if grouping.Every(arrivals, change.isMade) {
 		makeMost(departures, r.isSafe)
 	}
 	all := slices.Concat(arrivals, departures)
@@ -181,7 +182,7 @@ func makeMost(changes []change, passes func() bool) (madeAny bool) {
 			break
 		}
 		blocked := changes[n].cohort()
-		changes = where(changes[n:], func(c change) bool { return c.cohort() != blocked })
+		changes = grouping.Where(changes[n:], func(c change) bool { return c.cohort() != blocked })
 	}
 	return madeAny
 }

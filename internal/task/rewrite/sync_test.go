@@ -49,7 +49,7 @@ func fileOf(t *testing.T, hosts, cluster string) string {
 // syncText applies a list whose lines are separated by spaces, and in which "@" stands for "10.0.0.".
 func syncText(t *testing.T, text, lines string, limit float64) (*Sync, *author.Edited, error) {
 	t.Helper()
-	list, _, err := ReadList("list", []byte(strings.NewReplacer(" ", "\n", "@", "10.0.0.").Replace(lines)), author.SliceOptions{})
+	list, _, err := author.ReadList("list", []byte(strings.NewReplacer(" ", "\n", "@", "10.0.0.").Replace(lines)), author.SliceOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}

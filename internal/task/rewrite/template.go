@@ -145,7 +145,7 @@ func isWrittenHere(r *eds.Resource) bool {
 // withNodesOf returns the filled file with the documents of the masked one, or an empty file if their assignments do not pair up.
 func withNodesOf(masked, filled *eds.File) *eds.File {
 	nodesIn := func(f *eds.File) (nodes []document.Node) {
-		for _, r := range where(f.Resources, isWrittenHere) {
+		for _, r := range grouping.Where(f.Resources, isWrittenHere) {
 			if !slices.Contains(nodes, r.Node) { // clusters can share an assignment
 				nodes = append(nodes, r.Node)
 			}

@@ -3,6 +3,7 @@ package rewrite
 import (
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/engine/textedit"
 	"github.com/edsctl/edsctl/internal/read/document"
@@ -46,7 +47,7 @@ func (v sourceValue) placeholders() (all []sourceValue) {
 // sourceValues returns the scalars of each assignment in a version of the file.
 func (f *File) sourceValues(data []byte) (assignments [][]sourceValue) {
 	m := newMask(data, f.values(data))
-	for _, r := range where(withNodesOf(f.Parse(m.text), f.Parse(data)).Resources, isWrittenHere) {
+	for _, r := range grouping.Where(withNodesOf(f.Parse(m.text), f.Parse(data)).Resources, isWrittenHere) {
 		var values []sourceValue
 		for _, v := range append(valuesIn(r), valuesOutsideGroups(r)...) {
 			values = append(values, sourceValue{v.owner, v.field, m.toPlaceholders.Replace(v.node.Text())})

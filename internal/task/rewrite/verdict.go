@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -65,7 +66,7 @@ type Refusal struct {
 // Every edit, create and convert ends here, so the same update gets the same answer however it was made.
 func (f *File) Judge(r *Report, p Proposal) Verdict {
 	verdict := f.Review(p.After, p.Tolerance)
-	pairs := where(f.pairs(p.After), func(v versions) bool { return v.now != nil || !f.isCopyOf(v.was) })
+	pairs := grouping.Where(f.pairs(p.After), func(v versions) bool { return v.now != nil || !f.isCopyOf(v.was) })
 	outage := cmp.Or(f.addEffects(r, pairs, p), f.removedCluster(pairs, p.After), f.emptyDestination(p.After))
 	if p.StatesOutage {
 		outage = nil

@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
@@ -25,7 +26,7 @@ import (
 var meshKind = lazy.Regexp(`(?m)^kind:\s*["']?(VirtualService|DestinationRule|EnvoyFilter|ServiceEntry|(HTTP|GRPC|TCP|TLS)Route)\b`)
 
 func configuresProxy(text []byte) bool {
-	return workspace.MentionsEnvoy(text) || meshAPI().Match(text) || meshKind().Match(text)
+	return skim.MentionsEnvoy(text) || meshAPI().Match(text) || meshKind().Match(text)
 }
 
 // unrendered is a chart, kustomization or file of values, with those of its files that changed.

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
@@ -103,7 +104,7 @@ func renderedTemplate(t *textPart) ([]*textPart, []*meshObject, error) {
 	variables := map[string]bool{}
 	objects := k8s.Objects(docs...)
 	for _, o := range objects {
-		if source := sourceOf(o.Node); !isMeshObject(o) && workspace.MentionsEnvoy(source) {
+		if source := sourceOf(o.Node); !isMeshObject(o) && skim.MentionsEnvoy(source) {
 			for _, key := range []string{"data", "stringData", "spec"} {
 				digests = append(digests, d.Digest(k8s.Child(o.Node, key)))
 			}

@@ -17,7 +17,6 @@ import (
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -112,50 +111,14 @@ func (c *Comparer) runtimeChanges(p match.ProxyPair, at side.Place) (changes []d
 		key := d.NewPath[0].Name
 		change := diff.Change{Kind: diff.Bootstrap, Field: "runtime key " + key, Old: d.Old, New: d.New, Effect: diff.NotComputed}
 		isSimulated := p.New.Complete() && slices.Contains(simulate.RuntimeKeys(), key)
-		if isSimulated || routesRead(p.New, key) {
+		if isSimulated || p.New.RoutesRead(key) {
 			change.Effect = diff.Computed
 		} else if fieldclass.RuntimeKey(key) == fieldclass.Irrelevant {
 			change.Effect = diff.NoEffect
 		}
-		changes = append(changes, c.Located(change, side.Place{}, at.Join(runtimePath(p.New, key))))
+		changes = append(changes, c.Located(change, side.Place{}, at.Join(p.New.RuntimePath(key))))
 	}
 	return changes
-}
-
-// runtimePath returns the path of a key in the last static layer that has it, written with dots or nested.
-func runtimePath(p *side.Proxy, key string) diag.Path {
-	for i, layer := range slices.Backward(p.Bootstrap.Message.GetLayeredRuntime().GetLayers()) {
-		path, object, name := diag.Path{}.Field("layers").Index(i).Field("static_layer"), layer.GetStaticLayer(), ""
-		for part := range strings.SplitSeq(key, ".") {
-			name += part
-			if value := object.GetFields()[name]; value != nil {
-				path, object, name = path.Key(name), value.GetStructValue(), ""
-			} else {
-				name += "."
-			}
-		}
-		if name == "" {
-			return path
-		}
-	}
-	return nil
-}
-
-// routesRead reports whether a runtime key sets a route's fraction or weights, whose effect the route shows.
-func routesRead(p *side.Proxy, key string) bool {
-	for _, ch := range p.Chains() {
-		for _, host := range ch.Config.GetVirtualHosts() {
-			for _, r := range host.GetRoutes() {
-				prefix := r.GetRoute().GetWeightedClusters().GetRuntimeKeyPrefix()
-				setsWeight := prefix != "" && strings.HasPrefix(key, prefix+".")
-				setsFraction := r.GetMatch().GetRuntimeFraction().GetRuntimeKey() == key
-				if setsWeight || setsFraction {
-					return true
-				}
-			}
-		}
-	}
-	return false
 }
 
 // listedWithCluster reports whether a change of a bootstrap is already shown with a cluster whose traffic it moves.

@@ -83,7 +83,7 @@ func (c *chainComparison) trafficFrom(run flowSimulator, was, now *route.Flow) (
 		if err != nil {
 			return nil, err
 		}
-		c.followRenames(before, after)
+		measure.FollowRenames(c.proxies, before, after)
 		t := diff.Between(client, before, after)
 		t.AddNotes(measure.ZoneNote(c.proxies.New.Bootstrap, &t, c.proxies.New.Options)...)
 		traffic = append(traffic, t)

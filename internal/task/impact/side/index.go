@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/admindump"
@@ -69,8 +70,8 @@ func NewIndex(in Side, routing *simulate.Options) *Index {
 }
 
 // addProxies adds a proxy for each deployment that has routing or a bootstrap.
-func (s *Index) addProxies(routing *simulate.Options) {
-	routed := map[*deployment.Deployment]*workspace.Proxy{}
+func (s *Index) addProxies(base *simulate.Options) {
+	routed := map[*deployment.Deployment]*routing.Proxy{}
 	for _, p := range s.Proxies() {
 		routed[p.Deployment] = p
 	}
@@ -80,7 +81,7 @@ func (s *Index) addProxies(routing *simulate.Options) {
 		p.Clients = workspace.ClientsOf(s.RootNamed[d.File])
 		if p.Routing != nil {
 			p.Clients = p.Routing.Validation.Clients
-			p.Options = p.Routing.SimulationOptions(routing)
+			p.Options = p.Routing.SimulationOptions(base)
 			p.Options.MayBeElsewhere = func(cluster string) bool { return slices.Contains(s.OutsideClusters, cluster) }
 			p.Runtime = route.Runtime(p.Bootstrap, p.Options)
 			p.targets = map[TargetKey]*simulate.Result{}

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/engine/route"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/model/clusterref"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/failover"
@@ -25,7 +25,7 @@ import (
 // Proxy is a deployment with a bootstrap, listeners or routes.
 type Proxy struct {
 	*deployment.Deployment
-	Routing  *workspace.Proxy           // nil if it has no listeners or routes
+	Routing  *routing.Proxy             // nil if it has no listeners or routes
 	Clients  []diag.Client              // for which it is judged
 	Options  *simulate.Options          // for the simulation of its routes; nil without Routing
 	Runtime  map[string]*structpb.Value // the runtime values that its routes see

@@ -1,4 +1,4 @@
-package workspace
+package routing
 
 import (
 	"cmp"
@@ -9,7 +9,6 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/coverage"
-	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -25,7 +24,7 @@ type section struct {
 
 func (p *Proxy) sectionsOf(flow *route.Flow) (sections []section) {
 	for _, part := range flow.Parts() {
-		file := p.files[part.File]
+		file := p.fileOf(part.File)
 		if file == nil {
 			continue
 		}
@@ -87,7 +86,7 @@ func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *covera
 			}
 			continue
 		}
-		unknown := &coverage.Decision{Verdict: diag.Verdict{Kind: diag.Unknown, Message: AbsentError(s.entry).Error()}}
+		unknown := &coverage.Decision{Verdict: diag.Verdict{Kind: diag.Unknown, Message: s.file.Absence(s.entry).Error()}}
 		return cmp.Or(s.rejection(flow, diag.Envoy, true), unknown), true // only Envoy has a verdict on text
 	}
 	return nil, false
@@ -120,23 +119,32 @@ func (s section) rejection(flow *route.Flow, client diag.Client, undecoded bool)
 	return nil
 }
 
-func (inv *Inventory) obstacleOf(d *deployment.Deployment) *diag.Finding {
-	if d.Bootstrap != nil && inv.configs[d.Bootstrap.File] != nil {
-		file := inv.configs[d.Bootstrap.File]
-		for _, c := range file.Configs {
-			if i := file.indexOf(c.Entry); i >= 0 && c.Entry.Bootstrap == d.Bootstrap {
-				if found := file.Report().Resources[i].Subjects[diag.Envoy].Obstacle; found != nil {
-					return found
-				}
-			}
-		}
-	}
-	for _, a := range inv.Assignments { // an error such as a missing node shows only in the clusters that it affects
-		if a.Deployment != d {
+// RejectionOf returns the first error for which Envoy rejects a bootstrap of the file, or its listeners or routes. It
+// returns nil for the bootstrap of a running proxy, which has accepted all that it shows.
+func (f *File) RejectionOf(b *eds.Bootstrap) *diag.Finding {
+	for _, c := range f.Configs {
+		if c.Entry.Bootstrap != b || c.Entry.Reported() {
 			continue
 		}
-		if found := a.Obstacle(); found != nil {
-			return found
+		if i := f.indexOf(c.Entry); i >= 0 && envoyRefuses(&f.Report().Resources[i]) {
+			return f.Report().Resources[i].Subjects[diag.Envoy].Cause
+		}
+	}
+	return nil
+}
+
+func envoyRefuses(r *validate.Resource) bool {
+	kind := r.Verdicts[diag.Envoy].Kind
+	return kind == diag.Rejected || kind == diag.Crashes
+}
+
+// ObstacleOf returns the first error in a bootstrap of the file, apart from its clusters, or nil.
+func (f *File) ObstacleOf(b *eds.Bootstrap) *diag.Finding {
+	for _, c := range f.Configs {
+		if i := f.indexOf(c.Entry); i >= 0 && c.Entry.Bootstrap == b {
+			if found := f.Report().Resources[i].Subjects[diag.Envoy].Obstacle; found != nil {
+				return found
+			}
 		}
 	}
 	return nil

@@ -1,4 +1,4 @@
-package workspace
+package routing
 
 import (
 	"slices"
@@ -69,7 +69,7 @@ func (p *Proxy) failWithoutAssignments(file *File, split *simulate.Split) {
 // failWithoutResources makes the requests unavailable that need a secret or a filter configuration which the proxy lacks. It only
 // adds a note if some of them may succeed.
 func (p *Proxy) failWithoutResources(flow *route.Flow, split *simulate.Split) {
-	file := p.files[flow.Parts()[0].File]
+	file := p.fileOf(flow.Parts()[0].File)
 	if file == nil {
 		return
 	}

@@ -1,4 +1,5 @@
-package workspace
+// Package clientsigns finds what some files show about their client: Envoy, gRPC or both.
+package clientsigns
 
 import (
 	"cmp"
@@ -12,38 +13,45 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/internal/model/deployment"
-	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// clientSigns is what the files of a directory show about their client.
-type clientSigns struct {
-	apiListener string // the first file with a listener for gRPC clients
-	envoy       string // the first file with something that only Envoy can use
-	hasProxy    bool   // that is a bootstrap or a listener
+// File is an unlinked input.
+type File struct {
+	*eds.File
+	Options             *validate.Options // which AddGRPC changes
+	IsBootstrapTemplate bool
+}
+
+// Signs is what the files of a directory show about their client.
+type Signs struct {
+	APIListener string // the first file with a listener for gRPC clients
+	Envoy       string // the first file with something that only Envoy can use
+	HasProxy    bool   // that is a bootstrap or a listener
 
 	routed  map[string]bool // the names of the assignments that routes lead to; beside a proxy, only those of API listeners count
 	routing map[string]bool // beside a proxy, the files with API listeners or their routes
 }
 
-func (s *clientSigns) chooseGRPC() bool { return s.apiListener != "" && s.envoy == "" }
+// ChooseGRPC reports whether there is an API listener, and nothing that only Envoy can use.
+func (s *Signs) ChooseGRPC() bool { return s.APIListener != "" && s.Envoy == "" }
 
-// areMixed reports whether there is an API listener beside something that only Envoy can use.
-func (s *clientSigns) areMixed() bool { return s.apiListener != "" && s.envoy != "" }
+// AreMixed reports whether there is an API listener beside something that only Envoy can use.
+func (s *Signs) AreMixed() bool { return s.APIListener != "" && s.Envoy != "" }
 
-// addGRPC has gRPC judge a file of a mixed directory too, apart from the clusters and assignments that no route leads to.
-func (s *clientSigns) addGRPC(f *File) {
+// AddGRPC has gRPC judge a file of a mixed directory too, apart from the clusters and assignments that no route leads to.
+func (s *Signs) AddGRPC(f File) {
 	isUnrouted := func(r *eds.Resource) bool {
 		return (r.Kind() == eds.KindAssignment || r.Cluster != nil) && !s.routed[r.Name]
 	}
-	isOnlyForProxy := s.hasProxy && len(f.Listeners())+len(f.RouteConfigs()) > 0 && !s.routing[f.Name]
+	isOnlyForProxy := s.HasProxy && len(f.Listeners())+len(f.RouteConfigs()) > 0 && !s.routing[f.Name]
 	if !isOnlyForProxy && !slices.ContainsFunc(f.Resources, isUnrouted) {
-		f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
+		f.Options.Clients = []diag.Client{diag.Envoy, diag.GRPC}
 		return
 	}
-	f.Profile.Validation.OtherClients = func(r *eds.Resource) []diag.Client {
+	f.Options.OtherClients = func(r *eds.Resource) []diag.Client {
 		if s.routed[r.Name] {
 			return []diag.Client{diag.GRPC}
 		}
@@ -51,30 +59,30 @@ func (s *clientSigns) addGRPC(f *File) {
 	}
 }
 
-// findClientSigns examines the unlinked files of one directory.
-func findClientSigns(files []*File) *clientSigns {
-	s := &clientSigns{}
+// Find examines the unlinked files of one directory.
+func Find(files []File) *Signs {
+	s := &Signs{}
 	for _, f := range files {
-		if len(f.Bootstraps()) > 0 || f.isBootstrapTemplate() {
-			s.envoy = cmp.Or(s.envoy, f.Name)
+		if len(f.Bootstraps()) > 0 || f.IsBootstrapTemplate {
+			s.Envoy = cmp.Or(s.Envoy, f.Name)
 			continue
 		}
 		for _, l := range f.Listeners() {
 			if isEnvoyListener(l.Message) {
-				s.envoy = cmp.Or(s.envoy, l.File)
+				s.Envoy = cmp.Or(s.Envoy, l.File)
 			} else if l.Message.GetApiListener() != nil {
-				s.apiListener = cmp.Or(s.apiListener, l.File)
+				s.APIListener = cmp.Or(s.APIListener, l.File)
 			}
 		}
 	}
 
-	s.hasProxy = s.envoy != ""
+	s.HasProxy = s.Envoy != ""
 	switch {
-	case s.chooseGRPC():
+	case s.ChooseGRPC():
 		routed := routedClusters(files, allChains(files))
-		s.envoy = findEnvoyCluster(files, routed)
+		s.Envoy = findEnvoyCluster(files, routed)
 		s.routed = assignmentNames(files, routed)
-	case s.areMixed():
+	case s.AreMixed():
 		chains := apiChains(files)
 		s.routed = assignmentNames(files, routedClusters(files, chains))
 		s.routing = map[string]bool{}
@@ -87,9 +95,9 @@ func findClientSigns(files []*File) *clientSigns {
 	return s
 }
 
-// suggestEnvoyToo reports whether a file in gRPC's directory has EDS assignments with localities, none of which has a route or
+// SuggestEnvoyToo reports whether a file in gRPC's directory has EDS assignments with localities, none of which has a route or
 // the locality weights that gRPC needs.
-func (s *clientSigns) suggestEnvoyToo(f *File) (found bool) {
+func (s *Signs) SuggestEnvoyToo(f File) (found bool) {
 	hasWeight := func(group *endpointv3.LocalityLbEndpoints) bool { return group.GetLoadBalancingWeight() != nil }
 	for _, r := range f.Resources {
 		groups := r.Assignment.GetEndpoints()
@@ -104,10 +112,6 @@ func (s *clientSigns) suggestEnvoyToo(f *File) (found bool) {
 	return found
 }
 
-func (f *File) isBootstrapTemplate() bool {
-	return f.Unevaluated() && skim.ContainsAny(f.Data, "static_resources", "dynamic_resources")
-}
-
 func isEnvoyListener(l *listenerv3.Listener) bool {
 	isForMobile := l.GetApiListener().GetApiListener().MessageName().Name() == "EnvoyMobileHttpConnectionManager"
 	mayBeForServer := strings.Contains(l.GetName(), "/") // Envoy's listeners, too, are often named after their addresses
@@ -116,13 +120,13 @@ func isEnvoyListener(l *listenerv3.Listener) bool {
 }
 
 // findEnvoyCluster returns the first file with a cluster that gRPC rejects and that no route names, or "".
-func findEnvoyCluster(files []*File, routed map[string]deployment.Usage) string {
+func findEnvoyCluster(files []File, routed map[string]deployment.Usage) string {
 	for _, f := range files {
 		for _, r := range clusterEntries(f) {
 			if _, isRouted := routed[r.Cluster.Message.GetName()]; isRouted {
 				continue
 			}
-			judged := validate.Judge(r, f.Profile.Validation)
+			judged := validate.Judge(r, *f.Options)
 			if obstacle.OwnVerdicts(&judged)[diag.GRPC].Kind == diag.Rejected {
 				return r.File
 			}
@@ -132,7 +136,7 @@ func findEnvoyCluster(files []*File, routed map[string]deployment.Usage) string 
 }
 
 // allChains has every route of some files, because a misspelt name may have detached it from its listener.
-func allChains(files []*File) (chains []*deployment.Chain) {
+func allChains(files []File) (chains []*deployment.Chain) {
 	unlinked := func(string) *eds.RouteConfig { return nil }
 	for _, f := range files {
 		chains = append(chains, deployment.Chains(f.Listeners(), f.RouteConfigs(), unlinked)...)
@@ -141,7 +145,7 @@ func allChains(files []*File) (chains []*deployment.Chain) {
 }
 
 // apiChains returns the API listeners of some files, with their routes.
-func apiChains(files []*File) []*deployment.Chain {
+func apiChains(files []File) []*deployment.Chain {
 	var listeners []eds.Listener
 	routes := map[string]*eds.RouteConfig{}
 	for _, f := range files {
@@ -156,7 +160,7 @@ func apiChains(files []*File) []*deployment.Chain {
 }
 
 // routedClusters returns the clusters that some chains lead to, also through the aggregate clusters of some files.
-func routedClusters(files []*File, chains []*deployment.Chain) map[string]deployment.Usage {
+func routedClusters(files []File, chains []*deployment.Chain) map[string]deployment.Usage {
 	var aggregates []*eds.Cluster
 	for _, f := range files {
 		for _, r := range clusterEntries(f) {
@@ -169,7 +173,7 @@ func routedClusters(files []*File, chains []*deployment.Chain) map[string]deploy
 }
 
 // assignmentNames returns the names that some clusters ask for. One that the files lack is taken to ask for its own name.
-func assignmentNames(files []*File, clusters map[string]deployment.Usage) map[string]bool {
+func assignmentNames(files []File, clusters map[string]deployment.Usage) map[string]bool {
 	asksFor := map[string]string{}
 	for _, f := range files {
 		for _, r := range clusterEntries(f) {
@@ -185,7 +189,7 @@ func assignmentNames(files []*File, clusters map[string]deployment.Usage) map[st
 }
 
 // clusterEntries returns the resources that stand for a file's own clusters.
-func clusterEntries(f *File) (entries []*eds.Resource) {
+func clusterEntries(f File) (entries []*eds.Resource) {
 	for _, r := range f.Resources {
 		if r.Cluster != nil && !r.Cluster.FromFlag {
 			entries = append(entries, cmp.Or(r.NamedBy, r))

@@ -1,4 +1,5 @@
-package workspace
+// Package focus guides the references that a search for neighbours follows.
+package focus
 
 import (
 	"cmp"
@@ -11,11 +12,12 @@ import (
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
-var errOtherAssignment = errors.New("it holds the assignment of another cluster")
+// ErrOtherAssignment is the error of a reference that is not followed.
+var ErrOtherAssignment = errors.New("it holds the assignment of another cluster")
 
-// focus guides the references that a search follows. It omits the EDS files that do not matter, because a CDS file can lead to
-// thousands, and gives the user's files the user's names. A nil focus does neither. Only its queries may run concurrently.
-type focus struct {
+// Focus omits the EDS files that do not matter, because a CDS file can lead to
+// thousands, and gives the user's files the user's names. A nil one does neither. Only its queries may run concurrently.
+type Focus struct {
 	tree  input.Tree
 	scope *checkout.Scope
 
@@ -27,43 +29,46 @@ type focus struct {
 	wasAsked sync.Map        // those of them that a reference has led to
 }
 
-func newFocus(tree input.Tree, scope *checkout.Scope) *focus {
-	return &focus{
+// New returns a Focus without any files.
+func New(tree input.Tree, scope *checkout.Scope) *Focus {
+	return &Focus{
 		tree: tree, scope: scope,
 		baseNames: map[string]bool{}, spelling: map[string]string{}, directories: map[string]bool{}, omitted: map[string]bool{},
 	}
 }
 
-func (f *focus) addFiles(names ...string) {
+// AddFiles adds some of the user's files.
+func (f *Focus) AddFiles(names ...string) {
 	for _, name := range names {
-		f.redirect(name, name)
+		f.Redirect(name, name)
 		for dir := filepath.Dir(f.scope.Abs(name)); !f.directories[dir]; dir = filepath.Dir(dir) {
 			f.directories[dir] = true
 		}
 	}
 }
 
-// redirect leads the references to one file to another.
-func (f *focus) redirect(from, to string) {
+// Redirect leads the references to one file to another.
+func (f *Focus) Redirect(from, to string) {
 	f.baseNames[filepath.Base(from)] = true
 	f.spelling[f.entry(from)] = to
 }
 
-// has reports whether a name is one of the user's files.
-func (f *focus) has(name string) bool {
+// Has reports whether a name is one of the user's files.
+func (f *Focus) Has(name string) bool {
 	return f.baseNames[path.Base(name)] && f.spelling[f.entry(name)] != ""
 }
 
-func (f *focus) hasFileBelow(dir string) bool { return f.directories[f.scope.Abs(dir)] }
+// HasFileBelow reports whether one of the user's files lies in a directory, at any depth.
+func (f *Focus) HasFileBelow(dir string) bool { return f.directories[f.scope.Abs(dir)] }
 
 // entry returns a path that is equal for all names of one entry in a directory. Two links to one file stay apart, because each
 // belongs to its own deployment.
-func (f *focus) entry(name string) string {
+func (f *Focus) entry(name string) string {
 	return filepath.Join(f.scope.RealPath(filepath.Dir(name)), filepath.Base(name))
 }
 
-// addLinks returns the other names that some symbolic links give to the files, because a bootstrap may use any of them.
-func (f *focus) addLinks(links []string) (names []string) {
+// AddLinks returns the other names that some symbolic links give to the files, because a bootstrap may use any of them.
+func (f *Focus) AddLinks(links []string) (names []string) {
 	for _, link := range links {
 		target, err := f.tree.RealPath(link)
 		known := cmp.Or(f.spelling[target], f.spelling[f.entry(link)])
@@ -77,8 +82,8 @@ func (f *focus) addLinks(links []string) (names []string) {
 	return names
 }
 
-// spell returns the user's name for a file, so that its findings have that name however it was reached.
-func (f *focus) spell(name string) string {
+// Spell returns the user's name for a file, so that its findings have that name however it was reached.
+func (f *Focus) Spell(name string) string {
 	if f == nil || !f.baseNames[path.Base(name)] {
 		return name
 	}
@@ -91,10 +96,11 @@ func (f *focus) spell(name string) string {
 	return name
 }
 
-func (f *focus) omit(name string) { f.omitted[f.scope.Abs(name)] = true }
+// Omit keeps references from being followed to a file.
+func (f *Focus) Omit(name string) { f.omitted[f.scope.Abs(name)] = true }
 
-// admit stops omitting some files, and reports whether a reference has led to one of them already.
-func (f *focus) admit(names []string) (wasAsked bool) {
+// Admit stops omitting some files, and reports whether a reference has led to one of them already.
+func (f *Focus) Admit(names []string) (wasAsked bool) {
 	for _, name := range names {
 		delete(f.omitted, f.scope.Abs(name))
 		if _, found := f.wasAsked.LoadAndDelete(f.scope.Abs(name)); found {
@@ -104,8 +110,8 @@ func (f *focus) admit(names []string) (wasAsked bool) {
 	return wasAsked
 }
 
-// omits reports whether a reference to a path is not to be followed.
-func (f *focus) omits(name string) bool {
+// Omits reports whether a reference to a path is not to be followed.
+func (f *Focus) Omits(name string) bool {
 	if f == nil || !f.omitted[f.scope.Abs(name)] {
 		return false
 	}

@@ -1,4 +1,5 @@
-package workspace
+// Package routing follows requests through a loaded proxy, with the verdicts on its listeners and routes and what it has yet to receive.
+package routing
 
 import (
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/admindump"
@@ -25,37 +27,23 @@ type Proxy struct {
 	// Obstacle returns the first error in the proxy's bootstrap, apart from its clusters, or nil.
 	Obstacle func() *diag.Finding
 
-	files        map[string]*File
+	fileOf       func(name string) *File
 	chainsByName func() map[string]*deployment.Chain
 }
 
-// addConfigs remembers the input through which each listener and route configuration was loaded.
-func (inv *Inventory) addConfigs(f *File) {
-	for _, c := range f.Configs {
-		if inv.configs == nil {
-			inv.configs = map[string]*File{}
-		}
-		inv.configs[c.Entry.File] = f
-	}
+// File is the input through which some listeners and routes were loaded.
+type File struct {
+	Configs []*eds.Config
+	Report  func() validate.Report
+	Sidecar *istio.Sidecar // set if the file is what istiod generated for it
+	// Absence explains why an entry could not be decoded.
+	Absence func(entry *eds.Resource) error
 }
 
-// Proxies returns the deployments that have routing.
-func (inv *Inventory) Proxies() []*Proxy {
-	var proxies []*Proxy
-	for _, d := range inv.Deployments {
-		var first *File
-		if listeners := d.Listeners(); len(listeners) > 0 {
-			first = inv.configs[listeners[0].File]
-		} else if routes := d.RouteConfigs(); len(routes) > 0 {
-			first = inv.configs[routes[0].File]
-		}
-		if first != nil {
-			chains := sync.OnceValue(func() map[string]*deployment.Chain { return chainsByName(d) })
-			find := sync.OnceValue(func() *diag.Finding { return inv.obstacleOf(d) })
-			proxies = append(proxies, &Proxy{d, first.simulationOptions(), find, inv.configs, chains})
-		}
-	}
-	return proxies
+// New returns the proxy of a deployment. fileOf returns the input for a file with listeners or routes, or nil.
+func New(d *deployment.Deployment, options validate.Options, findObstacle func() *diag.Finding, fileOf func(name string) *File) *Proxy {
+	chains := sync.OnceValue(func() map[string]*deployment.Chain { return chainsByName(d) })
+	return &Proxy{d, options, sync.OnceValue(findObstacle), fileOf, chains}
 }
 
 // Routes returns the table through which the proxy's requests are followed.
@@ -119,7 +107,7 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
 	part := flow.Parts()[0]
 	listener, ok := part.Message.(*listenerv3.Listener)
-	file := p.files[part.File]
+	file := p.fileOf(part.File)
 	if !ok || file == nil {
 		return diag.Note{}, false
 	}

@@ -1,4 +1,5 @@
-package rewrite
+// Package referrer finds what would read a file that is about to be written.
+package referrer
 
 import (
 	"context"
@@ -31,10 +32,10 @@ type Readers struct {
 
 // FindReaders returns those in the project of a file if that had some content.
 func FindReaders(ctx context.Context, file string, c workspace.Config, content []byte) (Readers, error) {
-	nearby, err := linkUnsaved(ctx, c, map[string][]byte{file: content})
+	nearby, err := LinkUnsaved(ctx, c, map[string][]byte{file: content})
 	path := workspace.AbsPath(file)
 
-	readers := Readers{Referrer: referrersIn(nearby.Files)[path]}
+	readers := Readers{Referrer: In(nearby.Files)[path]}
 	if readers.Referrer == nil {
 		readers.Notes = nearby.Notes
 	}
@@ -48,8 +49,8 @@ func FindReaders(ctx context.Context, file string, c workspace.Config, content [
 	return readers, err
 }
 
-// linkUnsaved links some contents, as if they were saved, with the project.
-func linkUnsaved(ctx context.Context, c workspace.Config, contents map[string][]byte) (workspace.Neighbourhood, error) {
+// LinkUnsaved links some contents, as if they were saved, with the project.
+func LinkUnsaved(ctx context.Context, c workspace.Config, contents map[string][]byte) (workspace.Neighbourhood, error) {
 	c.Input.Tree, c.ClusterFile, c.ProfileFor, c.Profile = unsaved.WithContents(input.Disk(nil), contents), "", nil, workspace.Profile{}
 	ws, err := workspace.Open(ctx, c)
 	if err != nil {
@@ -58,8 +59,8 @@ func linkUnsaved(ctx context.Context, c workspace.Config, contents map[string][]
 	return ws.Around(ctx, slices.Sorted(maps.Keys(contents))), nil
 }
 
-// referrersIn returns the first referrer of each file that some files load, by its absolute path.
-func referrersIn(files []*workspace.File) map[string]*Referrer {
+// In returns the first referrer of each file that some files load, by its absolute path.
+func In(files []*workspace.File) map[string]*Referrer {
 	found := map[string]*Referrer{}
 	for _, f := range files {
 		for _, r := range f.Resources {

@@ -1,15 +1,12 @@
-package workspace
+package buildkeys
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/base64"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
-	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
@@ -18,7 +15,7 @@ import (
 // builtMap is a ConfigMap or Secret of a build.
 type builtMap struct {
 	*kustomize.Object
-	keys                           []*builtKey
+	keys                           []*Key
 	hasBootstrap, hasConfiguration bool
 	containers                     []*kustomize.Container // that mount it, and may be Envoy's
 	workload                       *kustomize.Object      // the first that mounts it
@@ -32,14 +29,14 @@ type builtMaps struct {
 	shared [][]*builtMap
 }
 
-func (b *builds) mapsOf(build *kustomize.Build) builtMaps {
+func (x *Index) mapsOf(build *kustomize.Build) builtMaps {
 	var maps builtMaps
 	for _, o := range build.Maps() {
-		m := &builtMap{Object: o, keys: grouping.Map(o.Keys(), b.keyOf)}
-		m.hasBootstrap = slices.ContainsFunc(m.keys, func(key *builtKey) bool { return key.isBootstrap })
-		m.hasConfiguration = slices.ContainsFunc(m.keys, func(key *builtKey) bool { return key.isConfiguration })
+		m := &builtMap{Object: o, keys: grouping.Map(o.Keys(), x.KeyOf)}
+		m.hasBootstrap = slices.ContainsFunc(m.keys, func(key *Key) bool { return key.IsBootstrap })
+		m.hasConfiguration = slices.ContainsFunc(m.keys, func(key *Key) bool { return key.IsConfiguration })
 		maps.all = append(maps.all, m)
-		b.maps[o] = m
+		x.maps[o] = m
 	}
 
 	isOfProxy := map[*kustomize.Object]bool{}
@@ -48,7 +45,7 @@ func (b *builds) mapsOf(build *kustomize.Build) builtMaps {
 		for _, c := range workload.Containers {
 			mounted := grouping.Distinct(grouping.Map(c.Mounts(), func(mount kustomize.Mount) *kustomize.Object { return mount.Object }))
 			for _, o := range mounted {
-				m := b.maps[o]
+				m := x.maps[o]
 				if !m.hasBootstrap {
 					continue
 				}
@@ -73,8 +70,8 @@ func (b *builds) mapsOf(build *kustomize.Build) builtMaps {
 
 // around returns the objects from which a bootstrap can get files. Its own comes first, then those that are mounted with it, and
 // then those of its namespace that no other proxy mounts.
-func (b *builds) around(own *builtMap, maps builtMaps) []*builtMap {
-	visible := append([]*builtMap{own}, grouping.Map(own.companions, func(o *kustomize.Object) *builtMap { return b.maps[o] })...)
+func (x *Index) around(own *builtMap, maps builtMaps) []*builtMap {
+	visible := append([]*builtMap{own}, grouping.Map(own.companions, func(o *kustomize.Object) *builtMap { return x.maps[o] })...)
 	for _, copies := range maps.shared {
 		isRenamedAlike := func(m *builtMap) bool { return m.Namespace == own.Namespace && m.Affixes == own.Affixes }
 		if i := slices.IndexFunc(copies, isRenamedAlike); i >= 0 {
@@ -89,50 +86,4 @@ func (b *builds) around(own *builtMap, maps builtMaps) []*builtMap {
 // areOfSiblings reports whether two objects were renamed by different overlays, of which neither includes the other.
 func areOfSiblings(a, b *builtMap) bool {
 	return !strings.Contains(a.Affixes, b.Affixes) && !strings.Contains(b.Affixes, a.Affixes)
-}
-
-// textOf returns the text of a key, and marks one that is excluded, or cannot be read in its place, as unknown.
-func (b *builds) textOf(k *builtKey, key *kustomize.Key) []byte {
-	if b.inputs[key.File] == nil && b.w.isInExcluded(k.file) {
-		k.form = kustomize.Unknown
-		return nil
-	}
-
-	isSecret := key.Owner.Kind == "Secret"
-	switch key.Form {
-	case kustomize.WholeFile:
-		text, _ := b.w.readRegular(key.File) // the loader reports the error
-		return document.ToUTF8(text)
-
-	case kustomize.Literal:
-		if !isSecret {
-			return literalAtItsLine(key)
-		}
-
-	case kustomize.Inline:
-		doc := key.Value.Document()
-		if patch := doc.Host(); patch.IsValid() {
-			k.within = patch.Span().Start
-		}
-
-		// Only the manifest of a Secret is decoded, and kept out of reports.
-		isInManifest := !doc.Host().IsValid() && k8s.Text(doc.Root, "kind") != ""
-		switch {
-		case isSecret && isInManifest && key.IsBase64:
-			text, _ := base64.StdEncoding.DecodeString(key.Text)
-			return text
-		case isSecret && isInManifest, !isSecret && !key.IsBase64:
-			return []byte(key.Text)
-		}
-	}
-
-	k.form = kustomize.Unknown
-	return nil
-}
-
-// literalAtItsLine returns the text of a literal after as many empty lines as stand before it in the kustomization.
-func literalAtItsLine(key *kustomize.Key) []byte {
-	start := len(key.Name + "=")
-	line := key.Value.TextSpan(min(start, len(key.Value.Text())), len(key.Value.Text())).Start.Line
-	return append(bytes.Repeat([]byte("\n"), max(line-1, 0)), key.Text...)
 }

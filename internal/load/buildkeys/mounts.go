@@ -1,4 +1,4 @@
-package workspace
+package buildkeys
 
 import (
 	"cmp"
@@ -67,23 +67,23 @@ func absence(c *kustomize.Container, file string, isMeantForVolume bool) string 
 	return ""
 }
 
-// find returns the key that is mounted at a path, or else says why the proxy is certain to have no such file.
-func (g *keyGroup) find(file string) (found *builtKey, whyAbsent string) {
+// Find returns the key that is mounted at a path, or else says why the proxy is certain to have no such file.
+func (s *Set) Find(file string) (found *Key, whyAbsent string) {
 	if !path.IsAbs(file) {
 		return nil, ""
 	}
 
-	hasOneBootstrap := len(grouping.Where(g.keys, func(key *builtKey) bool { return key.isBootstrap })) == 1
+	hasOneBootstrap := len(grouping.Where(s.Keys, func(key *Key) bool { return key.IsBootstrap })) == 1
 	mayExist := false
-	for _, c := range g.containers {
+	for _, c := range s.Containers {
 		volume, key := c.Find(file)
-		found = cmp.Or(found, g.byKey[key])
+		found = cmp.Or(found, s.byKey[key])
 		if c.IsInit {
 			continue
 		}
 
 		started, isDirect := bootstrapPath(c)
-		why := absence(c, file, g.startsDirectly && isDirect && g.byName[path.Base(file)] != nil)
+		why := absence(c, file, s.startsDirectly && isDirect && s.ByName[path.Base(file)] != nil)
 		if why != "" && started != "" && hasOneBootstrap { // whatever other workloads have
 			return nil, why
 		}
@@ -97,25 +97,26 @@ func (g *keyGroup) find(file string) (found *builtKey, whyAbsent string) {
 	return nil, whyAbsent
 }
 
-func absentMessage(file, why string) string {
+// AbsentMessage words a reason that Find gives.
+func AbsentMessage(file, why string) string {
 	return fmt.Sprintf("the file %q does not exist, because %s", file, why)
 }
 
-// absentFiles yields each file of xDS resources to which a bootstrap leads, and that its container lacks. It says why. missing are
+// AbsentFiles yields each file of xDS resources to which a bootstrap leads, and that its container lacks. It says why. missing are
 // the references for which the loader has found no key.
-func (g *keyGroup) absentFiles(missing []string) iter.Seq2[string, string] {
+func (s *Set) AbsentFiles(missing []string) iter.Seq2[string, string] {
 	return func(yield func(file, why string) bool) {
-		loaded := slices.DeleteFunc(slices.Clone(g.keys), func(key *builtKey) bool { return !key.isBootstrap })
+		loaded := slices.DeleteFunc(slices.Clone(s.Keys), func(key *Key) bool { return !key.IsBootstrap })
 		isSeen := map[string]bool{}
 		for i := 0; i < len(loaded); i++ {
-			for _, file := range loaded[i].references {
+			for _, file := range loaded[i].References {
 				if isSeen[file] {
 					continue
 				}
 				isSeen[file] = true
 
-				hasResources := slices.ContainsFunc(g.byName[path.Base(file)], func(key *builtKey) bool { return key.isConfiguration && !key.isBootstrap })
-				if key, why := g.find(file); key != nil {
+				hasResources := slices.ContainsFunc(s.ByName[path.Base(file)], func(key *Key) bool { return key.IsConfiguration && !key.IsBootstrap })
+				if key, why := s.Find(file); key != nil {
 					loaded = append(loaded, key)
 				} else if why != "" && (hasResources || slices.Contains(missing, file)) && !yield(file, why) {
 					return
@@ -134,5 +135,15 @@ func (m *builtMap) startsDirectly() bool {
 			isStarted[key.Name] = true
 		}
 	}
-	return !slices.ContainsFunc(m.keys, func(key *builtKey) bool { return key.isBootstrap && !isStarted[key.Name] })
+	return !slices.ContainsFunc(m.keys, func(key *Key) bool { return key.IsBootstrap && !isStarted[key.Name] })
+}
+
+// AbsentBootstrap returns the path from which a container starts Envoy, and why it is certain to lack that file, or "".
+func (x *Index) AbsentBootstrap(c *kustomize.Container) (file, why string) {
+	file, isDirect := bootstrapPath(c)
+	if file == "" {
+		return "", ""
+	}
+	hasBootstrap := slices.ContainsFunc(c.Offered, func(o *kustomize.Object) bool { return x.maps[o].hasBootstrap })
+	return file, absence(c, file, isDirect && hasBootstrap)
 }

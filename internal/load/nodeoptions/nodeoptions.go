@@ -1,4 +1,5 @@
-package workspace
+// Package nodeoptions gives a bootstrap the node that Envoy's command line sets.
+package nodeoptions
 
 import (
 	"bytes"
@@ -12,9 +13,21 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/internal/base/lazy"
+	"github.com/edsctl/edsctl/internal/read/checkout"
+	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/launcher"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
+
+// Finder looks for the command lines near bootstraps. It is safe for concurrent use.
+type Finder struct {
+	Tree     input.Tree
+	Read     func(name string) ([]byte, error)
+	Override launcher.Node
+
+	mu       sync.Mutex
+	commands map[string][]launcher.Command // by directory
+}
 
 func overrideNode(b *eds.Bootstrap, n launcher.Node) {
 	b.NodeID, b.NodeCluster = cmp.Or(n.ID, b.NodeID), cmp.Or(n.Cluster, b.NodeCluster)
@@ -26,8 +39,8 @@ func overrideNode(b *eds.Bootstrap, n launcher.Node) {
 	}
 }
 
-// applyNodeOptions updates each bootstrap in a file from the command line that starts it, and then from Config.Node.
-func (w *Workspace) applyNodeOptions(f *eds.File, data []byte) {
+// Apply updates each bootstrap in a file from the command line that starts it, and then from Override.
+func (n *Finder) Apply(f *eds.File, data []byte) {
 	own := sync.OnceValue(func() []launcher.Command {
 		return append(launcher.InContainers(data), launcher.InEnvoyProxies(data)...)
 	})
@@ -47,9 +60,9 @@ func (w *Workspace) applyNodeOptions(f *eds.File, data []byte) {
 				}
 				return name == filepath.Base(f.Name)
 			}
-			overrideNode(b, nodeFor(slices.Concat(own(), w.commandsNear(f.Name, config.Entry.Embedded)), isConfig))
+			overrideNode(b, nodeFor(slices.Concat(own(), n.commandsNear(f.Name, config.Entry.Embedded)), isConfig))
 		}
-		overrideNode(b, w.config.Node)
+		overrideNode(b, n.Override)
 	}
 }
 
@@ -75,19 +88,19 @@ var (
 
 // commandsNear returns the Envoy command lines in the directory of a file, and those up to two directories above it that lead
 // to this very file.
-func (w *Workspace) commandsNear(file string, embedded bool) []launcher.Command {
-	if _, err := w.config.Input.Tree.RealPath(file); err != nil { // standard input or a live source
+func (n *Finder) commandsNear(file string, embedded bool) []launcher.Command {
+	if _, err := n.Tree.RealPath(file); err != nil { // standard input or a live source
 		return nil
 	}
-	file = AbsPath(file)
+	file = checkout.AbsPath(file)
 	dir := filepath.Dir(file)
 	if embedded {
-		return w.commandsIn(dir, manifestName())
+		return n.commandsIn(dir, manifestName())
 	}
-	commands := slices.Clip(w.commandsIn(dir, launcherName()))
+	commands := slices.Clip(n.commandsIn(dir, launcherName()))
 	for range 2 {
 		dir = filepath.Dir(dir)
-		for _, c := range w.commandsIn(dir, launcherName()) {
+		for _, c := range n.commandsIn(dir, launcherName()) {
 			if filepath.Join(dir, c.Config) == file {
 				commands = append(commands, c)
 			}
@@ -97,20 +110,20 @@ func (w *Workspace) commandsNear(file string, embedded bool) []launcher.Command 
 }
 
 // commandsIn returns the Envoy command lines in the matching files of a directory, which it reads once.
-func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []launcher.Command {
+func (n *Finder) commandsIn(dir string, names *regexp.Regexp) []launcher.Command {
 	key := dir + "/" + names.String()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	commands, ok := w.commands[key]
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	commands, ok := n.commands[key]
 	if ok {
 		return commands
 	}
-	entries, _ := w.config.Input.Tree.ReadDir(dir) // without the listing, a missing node is reported as usual
+	entries, _ := n.Tree.ReadDir(dir) // without the listing, a missing node is reported as usual
 	for _, entry := range entries {
 		if entry.IsDir() || !names.MatchString(entry.Name()) {
 			continue
 		}
-		data, err := w.readRegular(filepath.Join(dir, entry.Name()))
+		data, err := n.Read(filepath.Join(dir, entry.Name()))
 		switch {
 		case err != nil:
 		case strings.HasSuffix(entry.Name(), "ml"):
@@ -119,6 +132,9 @@ func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []launcher.Comm
 			commands = append(commands, launcher.InScript(data)...)
 		}
 	}
-	w.commands[key] = commands
+	if n.commands == nil {
+		n.commands = map[string][]launcher.Command{}
+	}
+	n.commands[key] = commands
 	return commands
 }

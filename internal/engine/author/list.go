@@ -1,9 +1,8 @@
-package rewrite
+package author
 
 import (
 	"fmt"
 
-	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/read/hostlist"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -11,7 +10,7 @@ import (
 
 // ReadList reads a table, plain addresses or EndpointSlices. An address without a port gets options.Port, if that is set.
 // isSlices tells whether the other options were used.
-func ReadList(name string, data []byte, options author.SliceOptions) (list *hostlist.List, isSlices bool, err error) {
+func ReadList(name string, data []byte, options SliceOptions) (list *hostlist.List, isSlices bool, err error) {
 	list, err = hostlist.Parse(data)
 	if err != nil && k8s.MentionsSlices(data) {
 		list, err = readSliceList(name, data, options)
@@ -26,8 +25,8 @@ func ReadList(name string, data []byte, options author.SliceOptions) (list *host
 	return list, false, nil
 }
 
-func readSliceList(name string, data []byte, options author.SliceOptions) (*hostlist.List, error) {
-	found, err := author.ReadSlices([]author.SliceText{{Name: name, Data: data}}, options)
+func readSliceList(name string, data []byte, options SliceOptions) (*hostlist.List, error) {
+	found, err := ReadSlices([]SliceText{{Name: name, Data: data}}, options)
 	if err != nil {
 		return nil, err
 	}
