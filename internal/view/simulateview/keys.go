@@ -7,12 +7,13 @@ import (
 
 	"github.com/edsctl/edsctl/internal/task/scenario"
 	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // This file says where hash keys go.
 
-// answerKey makes the endpoint of the only hash key the claim, unless something fails, or it depends on the client or the weighting.
+// answerKey makes the endpoint of the only hash key the claim, if all its requests get there, whatever the client and the weighting.
 func (s subject) answerKey() {
 	keys := s[0].Keys
 	if len(keys) != 1 || keys[0].Address == "" {
@@ -21,7 +22,10 @@ func (s subject) answerKey() {
 
 	agrees := func(r *simulate.Result) bool { return len(r.Keys) == 1 && r.Keys[0].Address == keys[0].Address }
 	hasMoreToSay := func(a *answer) bool {
-		return a.refusal != nil || a.claim.kind < keyGoesTo || !agrees(a.Result) || !agrees(cmp.Or(a.LocalityWeighted, a.Result))
+		isDiverted := a.Dropped+a.Untraced+a.LocalReply > 0 || a.claim.kind == sharesDoNotApply
+		isUnused := slices.ContainsFunc(a.Notes, func(n diag.Note) bool { return n.Code == "hash-ineffective" })
+		differs := !agrees(a.Result) || !agrees(cmp.Or(a.LocalityWeighted, a.Result))
+		return a.refusal != nil || a.claim.kind < keyGoesTo || isDiverted || isUnused || differs
 	}
 	if !slices.ContainsFunc(s, hasMoreToSay) {
 		for _, a := range s {
