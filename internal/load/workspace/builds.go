@@ -65,7 +65,7 @@ type BuiltProxy struct {
 type keyGroup struct {
 	buildkeys.Set
 	builds *builds
-	served *servedFiles // nil if keys has none
+	served *servedFiles // nil if Keys has none
 
 	dirs []string // of the builds that no other includes, or else of all
 	// IsDeployed is unset if only builds that others include have the keys, and the user has named none of them.

@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -163,23 +164,34 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 	return attached
 }
 
-// shareStream gives the assignments without a cluster the stream over which another one in their file arrives. isServed is set if
-// that one is linked elsewhere.
+// shareStream gives the assignments without a cluster the stream over which another one in their file or key arrives. isServed is set
+// if a build may have the cluster of that one.
 func shareStream(resources []*eds.Resource, isServed bool) {
-	source := eds.FromSotW
-	i := slices.IndexFunc(resources, func(r *eds.Resource) bool {
-		return r.Cluster != nil && (r.Source == eds.FromSotW || r.Source == eds.FromDelta)
-	})
-	switch {
-	case i >= 0:
-		source = resources[i].Source
-	case !isServed:
-		return
+	type text struct {
+		file string
+		key  *document.Document
+	}
+	textOf := func(r *eds.Resource) text {
+		if r.Embedded && r.Node.IsValid() {
+			return text{r.File, r.Node.Document()}
+		}
+		return text{file: r.File}
 	}
 
-	for _, r := range resources {
-		if r.Cluster == nil && r.Source == eds.FromFile && !r.SourceGiven && !r.Unreadable {
-			r.Source = source
+	streams := map[text]eds.Source{}
+	for _, r := range slices.Backward(resources) {
+		if r.Cluster != nil && (r.Source == eds.FromSotW || r.Source == eds.FromDelta) {
+			streams[textOf(r)] = r.Source
+		} else if isServed && !r.Embedded {
+			streams[textOf(r)] = cmp.Or(streams[textOf(r)], eds.FromSotW)
+		}
+	}
+
+	for i, r := range resources {
+		isAssumedFile := r.Cluster == nil && r.Source == eds.FromFile && !r.SourceGiven && !r.Unreadable
+		if stream := streams[textOf(r)]; isAssumedFile && stream != "" {
+			resources[i] = new(*r)
+			resources[i].Source = stream
 		}
 	}
 }
