@@ -128,6 +128,7 @@ func hidden(r *lint.Rule, o options) string {
 var exceptions = map[string]string{
 	"duplicate-endpoint-static":   "gRPC refuses a STATIC cluster before its endpoints",
 	"eds-ads-not-configured":      "a CDS response comes without its bootstrap",
+	"grpc-drop-incomplete":        "stops only C-core, which conformance/e2e runs",
 	"grpc-typed-metadata-invalid": "needs environment variables of gRPC",
 	"update-rejected":             "comes from the dump or log of a running proxy: see conformance/e2e",
 
