@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -221,7 +222,7 @@ type inputs struct{ yaml, json, bootstrap, files, edited, shifted string }
 
 func inputsIn(ctx context.Context, generate, dir string) (inputs, error) {
 	in := inputs{
-		yaml: apart(dir, "large.yaml"), json: apart(dir, "large.json"), bootstrap: apart(dir, "bootstrap.yaml"), files: filepath.Join(dir, "files"),
+		yaml: apart(dir, "large.yaml"), json: apart(dir, "large.json"), bootstrap: apart(dir, "bootstrap.yaml"), files: filepath.Join(dir, "many", "files"),
 		edited:  apart(dir, "edited.yaml"), // a copy of yaml: each run of edit writes it
 		shifted: apart(dir, "shifted.yaml"),
 	}
@@ -238,6 +239,13 @@ func inputsIn(ctx context.Context, generate, dir string) (inputs, error) {
 		if err := os.Rename(filepath.Join(dir, filepath.Base(path)), path); err != nil {
 			return in, err
 		}
+	}
+
+	// As a work tree of their own, the files are not searched together with the inputs of other rows.
+	tree := filepath.Dir(in.files)
+	err := errors.Join(os.RemoveAll(tree), os.Mkdir(tree, 0o700), os.Rename(filepath.Join(dir, "files"), in.files), commitTree(ctx, tree, nil))
+	if err != nil {
+		return in, err
 	}
 
 	for _, n := range []int{2000, 20000} {
