@@ -114,7 +114,7 @@ func TestRenderKustomize(t *testing.T) {
 	r.write("prod/kustomization.yaml", "{resources: [../base], labels: [{pairs: {team: shop}}]}")
 	r.commit()
 	r.gate(prod).want(t, 0, "PASS")
-	r.gate().want(t, 0, "REVIEW", "--render 'kustomize build prod'")
+	r.gate().want(t, 0, "PASS") // labels need no rendering
 
 	assignment, err := os.ReadFile("testdata/kustomize/base/eds.yaml")
 	if err != nil {
