@@ -31,23 +31,42 @@ func (a *Advisor) valuesFileNeeds(path string) []Need {
 
 	keys := changedKeys(before, after)
 	home := innermost(charts, path)
-	need := Need{Kind: "values file", Path: c.relative(path)}
-	for _, chart := range charts {
-		if !a.after.matters(chart) {
-			continue
+	var readers []*bundle
+	for _, chart := range grouping.Where(charts, a.after.matters) {
+		switch {
+		case home == nil:
+			readers = append(readers, a.after.chartsThatRead(keys, chart)...)
+		case chart == home && !isHiddenOrTest(home.dir, path):
+			readers = append(readers, chart)
 		}
-		if isForChart := chart == home && !isHiddenOrTest(home.dir, path) || home == nil && c.hasSetting(chart, keys); !isForChart {
-			continue
-		}
+	}
+	if len(readers) == 0 {
+		return nil
+	}
 
+	need := Need{Kind: "values file", Path: c.relative(path)}
+	for _, chart := range grouping.Distinct(readers) {
 		need.Commands = append(need.Commands, c.command(chart)+" -f "+cmdline.Quote(need.Path))
 		need.Dirs = append(need.Dirs, c.relative(chart.dir))
 	}
-
-	if len(need.Commands) == 0 {
-		return nil
-	}
 	return []Need{need}
+}
+
+// chartsThatRead returns the charts to render if any of some keys is a setting of one. Under the chart's name, a setting reaches it
+// only through a parent, which may lie in another repository.
+func (v *version) chartsThatRead(keys [][2]string, chart *bundle) (readers []*bundle) {
+	settings := v.catalog.settingsOf(chart)
+	if slices.ContainsFunc(keys, func(key [2]string) bool { return settings[key[0]] }) {
+		readers = append(readers, chart)
+	}
+	if !slices.ContainsFunc(keys, func(key [2]string) bool { return key[0] == chart.name && settings[key[1]] }) {
+		return readers
+	}
+
+	if parents := grouping.Where(v.parentsOf(chart), (*bundle).isChart); len(parents) > 0 {
+		return append(readers, parents...)
+	}
+	return append(readers, chart)
 }
 
 // isHiddenOrTest reports whether a file in a chart is for its own tests, or for a tool such as the CI of a chart's repository.
@@ -56,9 +75,8 @@ func isHiddenOrTest(chart, path string) bool {
 	return input.Match([]string{".*", ".*/**", "{ci,tests}/**"}, filepath.ToSlash(inside))
 }
 
-// hasSetting reports whether any of some keys is a top-level key that a chart's values.yaml or its templates name, also under
-// the chart's name.
-func (c *Catalog) hasSetting(chart *bundle, keys [][2]string) bool {
+// settingsOf returns the top-level keys that a chart's values.yaml or its templates name.
+func (c *Catalog) settingsOf(chart *bundle) map[string]bool {
 	if chart.settings == nil {
 		defaults := k8s.Fields(root(c.read(resolve(chart.dir, defaultValues))))
 		chart.settings = grouping.Set(defaults, func(f k8s.Field) string { return f.Key.Text() })
@@ -68,9 +86,7 @@ func (c *Catalog) hasSetting(chart *bundle, keys [][2]string) bool {
 			}
 		}
 	}
-	return slices.ContainsFunc(keys, func(key [2]string) bool {
-		return chart.settings[key[0]] || key[0] == chart.name && chart.settings[key[1]]
-	})
+	return chart.settings
 }
 
 var usedValue = lazy.Regexp(`\.Values\.(\w+)`)
