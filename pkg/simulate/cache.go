@@ -82,9 +82,9 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 // judged each time.
 func (c *Cache) judgingOnce(o Options, loaded *eds.Resource) *Options {
 	judge, key := o.Judge, judgedResource{loaded, o.EnvoyVersion}
-	o.Judge = func(r *eds.Resource) coverage.Decisions {
+	o.Judge = func(r *eds.Resource, only ...diag.Client) coverage.Decisions {
 		if r != loaded {
-			return judge(r)
+			return judge(r, only...)
 		}
 
 		c.mu.Lock()

@@ -18,8 +18,8 @@ import (
 // under the newest Envoy, and checks only the API's constraints.
 type Options struct {
 	// Judge gives both clients' verdicts on a resource; if it is nil, only the API's constraints are checked.
-	// edscheck.SimulationOptions sets it.
-	Judge func(*eds.Resource) coverage.Decisions
+	// edscheck.SimulationOptions sets it. If the caller names some clients, the verdicts of the others may be wrong.
+	Judge func(r *eds.Resource, only ...diag.Client) coverage.Decisions
 	// AssumeAccepted skips the checks, for a caller that has the verdict already.
 	AssumeAccepted bool
 

@@ -166,7 +166,7 @@ func TestCacheJudgesAClusterOnceForAllSubsets(t *testing.T) {
 	t.Parallel()
 	r := firstCluster(t, memberYAML("s", "HH", "lb_subset_config: {subset_selectors: [{keys: [v]}]}", ""))
 	judged := 0
-	o := Options{Clusters: oneCluster{r}, Cache: &Cache{}, Judge: func(*eds.Resource) (d coverage.Decisions) {
+	o := Options{Clusters: oneCluster{r}, Cache: &Cache{}, Judge: func(*eds.Resource, ...diag.Client) (d coverage.Decisions) {
 		judged++
 		d[diag.Envoy].Kind = diag.Accept
 		return d

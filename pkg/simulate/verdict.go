@@ -42,7 +42,7 @@ func (o *Options) decide(r *eds.Resource, client diag.Client) (d coverage.Decisi
 	case o.AssumeAccepted:
 		d.Kind = diag.Accept
 	case o.Judge != nil:
-		d = o.Judge(r)[client]
+		d = o.Judge(r, client)[client]
 	default:
 		return d, false
 	}

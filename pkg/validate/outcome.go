@@ -43,11 +43,14 @@ func (u *ruler) apply(p produced) (ruled, bool) {
 			u.facts[client] = c.Facts(client)
 		}
 	}
-	u.hideSecrets(&p)
 	r := ruled{produced: p, rule: lint.Lookup(p.Rule)}
 	if r.rule == nil {
 		panic("rule " + p.Rule + " is not in the registry") // a producer's mistake, found by its own tests
 	}
+	if c.EnvoyOnly && !r.rule.Departs && effectOf(c, diag.Envoy, &r, u.facts[diag.Envoy]) == diag.None {
+		return r, false
+	}
+	u.hideSecrets(&r.produced)
 	for _, client := range diag.Clients {
 		r.outcomes[client] = outcome(c, client, &r, u.facts[client])
 	}
@@ -65,16 +68,21 @@ func override(p *diag.Problem, client diag.Client) diag.Override {
 	return p.Envoy
 }
 
+func effectOf(c *lint.Context, client diag.Client, r *ruled, facts *lint.Facts) diag.Effect {
+	if effect := override(&r.Problem, client).Effect; effect != nil {
+		return *effect
+	}
+	effect := r.rule.Effect(client, facts)
+	if client == diag.Envoy {
+		return byFlag(c, &r.Problem, effect)
+	}
+	return effect
+}
+
 // outcome is what a client does with a problem.
 func outcome(c *lint.Context, client diag.Client, r *ruled, facts *lint.Facts) diag.Outcome {
 	o := override(&r.Problem, client)
-	effect := r.rule.Effect(client, facts)
-	if client == diag.Envoy {
-		effect = byFlag(c, &r.Problem, effect)
-	}
-	if o.Effect != nil {
-		effect = *o.Effect
-	}
+	effect := effectOf(c, client, r, facts)
 	out := diag.Outcome{Effect: effect, Stage: o.Stage}
 	if out.Stage == stage.OfRule {
 		out.Stage = chooseStage(c, r.rule.Stages[client], effect)

@@ -127,6 +127,8 @@ func newContext(r *eds.Resource, o Options) *lint.Context {
 		Libraries: o.Libraries, AssignmentsOnly: o.AssignmentsOnly, VerdictsOnly: o.verdictsOnly, Deployment: o.Deployments.Of(r),
 	}
 	c.SourceGiven = r.SourceGiven
+	// If gRPC is selected, the hint of Envoy's finding may name the libraries that no other problem stops.
+	c.EnvoyOnly = o.EnvoyOnly && !slices.Contains(o.Clients, diag.GRPC)
 	if o.Source != "" && (r.NamedBy == nil || !o.Source.InLoadAssignment()) { // an EDS file is no load_assignment
 		c.Source, c.SourceGiven = o.Source, true
 	}

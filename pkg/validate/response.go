@@ -189,7 +189,7 @@ func (m member) judge(kind coverage.Kind, asDocumented bool) *Resource {
 	}
 
 	options := *m.options
-	options.verdictsOnly = true
+	options.verdictsOnly, options.EnvoyOnly = true, true
 	return new(judge(r, options, func(found) {}))
 }
 

@@ -69,6 +69,9 @@ type Options struct {
 	// Report.Omitted and still decide verdicts. A finding with very long texts counts as several.
 	MaxFindings int
 
+	// EnvoyOnly tells Judge that only Envoy's verdict is needed. That of gRPC may then miss errors.
+	EnvoyOnly bool
+
 	verdictsOnly bool // the findings will be discarded
 }
 

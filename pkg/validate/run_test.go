@@ -2,6 +2,9 @@ package validate_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -245,6 +248,25 @@ func TestOtherTypeOnStream(t *testing.T) {
 		}
 		if got := report.Resources[0].Verdicts[diag.Envoy].Kind; got != diag.Accept {
 			t.Errorf("%s: the assignment: %s", source, got)
+		}
+	}
+}
+
+func TestEnvoyOnlyKeepsEnvoysVerdict(t *testing.T) {
+	names, err := filepath.Glob("../../testdata/lint/*/bad.yaml")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("no inputs: %v", err)
+	}
+	for _, name := range names {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range eds.NewLoader(eds.Options{}).Load(name, data, true).Resources {
+			want, got := validate.Judge(r, validate.Options{}), validate.Judge(r, validate.Options{EnvoyOnly: true})
+			if got.Verdicts[diag.Envoy] != want.Verdicts[diag.Envoy] || !reflect.DeepEqual(got.Subjects[diag.Envoy], want.Subjects[diag.Envoy]) {
+				t.Errorf("%s: got %+v, want %+v", name, got, want)
+			}
 		}
 	}
 }

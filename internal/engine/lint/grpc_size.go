@@ -10,7 +10,7 @@ import (
 // grpcResponseSize reports an assignment that gRPC cannot receive. The other requested ones do not count, because edsctl asks
 // for more of them than one channel does.
 func grpcResponseSize(c *Context, report func(diag.Problem)) {
-	if c.InLoadAssignment() {
+	if c.InLoadAssignment() || c.EnvoyOnly {
 		return
 	}
 

@@ -28,6 +28,8 @@ type Context struct {
 	AssignmentsOnly bool
 	// VerdictsOnly lets a check skip costly work that cannot change a verdict.
 	VerdictsOnly bool
+	// EnvoyOnly lets a check skip problems that concern only gRPC.
+	EnvoyOnly bool
 	// Deployment has the other clusters and the routes of the same proxy. It may be nil.
 	Deployment *deployment.Deployment
 	Clients    []diag.Client  // those that the user selected; empty means Envoy

@@ -35,12 +35,16 @@ func (v Validator) SimulationOptions(base *simulate.Options) *simulate.Options {
 	out.EnvoyVersion, out.Getenv = v.Options.EnvoyVersion, v.Options.Getenv
 	out.Libraries = v.Options.Libraries
 	out.OriginalAPI = out.OriginalAPI || v.Options.AsDocumented
-	out.Judge = func(r *eds.Resource) coverage.Decisions { return OwnVerdicts(new(v.judge(r))) }
+	out.Judge = func(r *eds.Resource, only ...diag.Client) coverage.Decisions {
+		return OwnVerdicts(new(v.judge(r, only...)))
+	}
 	return &out
 }
 
 // Whole returns the verdicts that validate reports.
-func (v Validator) Whole(r *eds.Resource) coverage.Decisions { return Verdicts(new(v.judge(r))) }
+func (v Validator) Whole(r *eds.Resource, only ...diag.Client) coverage.Decisions {
+	return Verdicts(new(v.judge(r, only...)))
+}
 
 // Verdicts returns the verdicts on a validated resource, with their findings.
 func Verdicts(r *validate.Resource) (decisions coverage.Decisions) {
@@ -72,11 +76,12 @@ func (v Validator) Find(r *eds.Resource) *diag.Finding {
 	bare.Assignment = &endpointv3.ClusterLoadAssignment{ClusterName: r.Assignment.GetClusterName(), Policy: r.Assignment.GetPolicy()}
 	bare.Original = bare.Assignment
 	bare.Alternative = nil
-	return v.judge(&bare).Subjects[diag.Envoy].Obstacle
+	return v.judge(&bare, diag.Envoy).Subjects[diag.Envoy].Obstacle
 }
 
 // judge validates a resource. Envoy also rejects an EDS cluster for the load_assignment that it does not use, which is a resource of its own.
-func (v Validator) judge(r *eds.Resource) validate.Resource {
+func (v Validator) judge(r *eds.Resource, only ...diag.Client) validate.Resource {
+	v.Options.EnvoyOnly = slices.Equal(only, []diag.Client{diag.Envoy})
 	own := v.validate(r)
 	if r.Cluster == nil || r.Superseded {
 		return own

@@ -199,7 +199,7 @@ func TestRuntimeKeyMatters(t *testing.T) {
 func TestValidateOnce(t *testing.T) {
 	t.Parallel()
 	var checked []string
-	o := ValidateOnce(&simulate.Options{Judge: func(r *eds.Resource) (verdicts coverage.Decisions) {
+	o := ValidateOnce(&simulate.Options{Judge: func(r *eds.Resource, _ ...diag.Client) (verdicts coverage.Decisions) {
 		checked = append(checked, r.Name)
 		return verdicts
 	}})

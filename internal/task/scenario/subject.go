@@ -127,7 +127,7 @@ func ValidateOnce(o *simulate.Options) *simulate.Options {
 	var mu sync.Mutex
 	verdicts := map[key]coverage.Decisions{}
 	judge := o.Judge
-	out.Judge = func(r *eds.Resource) coverage.Decisions {
+	out.Judge = func(r *eds.Resource, _ ...diag.Client) coverage.Decisions {
 		k := key{file: r.File, name: r.Name}
 		if r.Cluster != nil {
 			k.cluster = r.Cluster.Message.GetName()

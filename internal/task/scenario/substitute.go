@@ -63,7 +63,7 @@ func (p *Plan) runWithNames(ctx context.Context, s Subject, asDocumented bool) *
 func (s Subject) withNames(asDocumented bool) Subject {
 	judge := s.Options.Judge
 	s.Options = new(*s.Options)
-	s.Options.Judge = func(r *eds.Resource) coverage.Decisions { return judge(withNames(r)) }
+	s.Options.Judge = func(r *eds.Resource, only ...diag.Client) coverage.Decisions { return judge(withNames(r), only...) }
 	s.Options.AsDocumented = s.Options.AsDocumented || asDocumented
 	s.Options.Cache = nil // it holds the verdicts without the names
 	if s.Unedited != nil {

@@ -162,14 +162,14 @@ func lacksShares(traffic []diff.Traffic) bool {
 	})
 }
 
-type judgeFunc = func(*eds.Resource) coverage.Decisions
+type judgeFunc = func(r *eds.Resource, only ...diag.Client) coverage.Decisions
 
 // setOldSiblingsAside keeps an old error in another resource of the response from hiding what an update does to the traffic.
 // If Envoy rejects both versions for such an error, the verdicts stay, and simulateUpdate asks for a review.
 func (c *Comparer) setOldSiblingsAside(u *update) {
 	judgeNew := u.after.Judge
 	isStillRejected := sync.OnceValue(func() bool {
-		d := judgeNew(u.New)[diag.Envoy]
+		d := judgeNew(u.New, diag.Envoy)[diag.Envoy]
 		return d.Sibling.Decides() && d.Kind == diag.Rejected
 	})
 	u.before.Judge = withoutSibling(u.before.Judge, func(coverage.Decision) bool { return !isStillRejected() })
@@ -189,8 +189,8 @@ func (c *Comparer) hasOldCounterpart(f *diag.Finding) bool {
 
 // withoutSibling returns a judge that accepts a valid resource despite the siblings that isSetAside selects.
 func withoutSibling(judge judgeFunc, isSetAside func(coverage.Decision) bool) judgeFunc {
-	return func(r *eds.Resource) coverage.Decisions {
-		decisions := judge(r)
+	return func(r *eds.Resource, only ...diag.Client) coverage.Decisions {
+		decisions := judge(r, only...)
 		if d := decisions[diag.Envoy]; d.Sibling.Decides() && isSetAside(d) {
 			decisions[diag.Envoy] = coverage.Decision{Verdict: diag.Verdict{Kind: diag.Accept}, IgnoredWeights: d.IgnoredWeights}
 		}
