@@ -111,7 +111,7 @@ func (r *Result) Impact(p Pair, client diag.Client, before, after *simulate.Opti
 	}
 	unknown := simulate.LocalityModeUnknown(p.Old, client, before) || simulate.LocalityModeUnknown(p.New, client, after)
 	if unknown && t.After.Accepted() && !t.Kept {
-		weighted, err := r.simulate(p, client, before.WithLocalityWeights(), after.WithLocalityWeights())
+		weighted, err := r.simulate(p, client, localityWeighted(before, t.Before), localityWeighted(after, t.After))
 		if err != nil {
 			return err
 		}
@@ -123,6 +123,13 @@ func (r *Result) Impact(p Pair, client diag.Client, before, after *simulate.Opti
 	t.weighMissingCluster()
 	r.Traffic = append(append(r.Traffic, t), t.others...)
 	return nil
+}
+
+// localityWeighted returns the options for the other locality mode. A version that was accepted need not be validated again.
+func localityWeighted(o *simulate.Options, first *simulate.Result) *simulate.Options {
+	o = o.WithLocalityWeights()
+	o.AssumeAccepted = o.AssumeAccepted || first.Verdict == diag.Accept
+	return o
 }
 
 // weighMissingCluster makes the note about a missing cluster routine, unless the shares depend on one of its settings.
