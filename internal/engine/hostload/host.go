@@ -47,8 +47,11 @@ func MayHaveHostInService(cla *endpointv3.ClusterLoadAssignment) bool {
 
 // HostAt returns the host at the OldPath or NewPath of a change, or the zero value.
 func HostAt(r *eds.Resource, endpointPath string) Host {
-	var g, i int
-	if _, err := fmt.Sscanf(endpointPath, "endpoints[%d].lb_endpoints[%d]", &g, &i); err != nil {
+	group, rest, _ := strings.Cut(strings.TrimPrefix(endpointPath, "endpoints["), "].lb_endpoints[")
+	index, _, _ := strings.Cut(rest, "]")
+	g, groupErr := strconv.Atoi(group)
+	i, indexErr := strconv.Atoi(index)
+	if groupErr != nil || indexErr != nil {
 		return Host{}
 	}
 

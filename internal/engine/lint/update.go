@@ -76,8 +76,11 @@ func newUpdate(was, now *Context) *Update {
 
 // updateHosts lists the hosts of an EDS cluster: the first endpoint of each address (eds.cc, updateLocalityEndpoints).
 func updateHosts(cla *endpointv3.ClusterLoadAssignment) ([]updateHost, map[string]int) {
-	var hosts []updateHost
-	index := map[string]int{}
+	size := 0
+	for _, group := range cla.GetEndpoints() {
+		size += len(group.GetLbEndpoints())
+	}
+	hosts, index := make([]updateHost, 0, size), make(map[string]int, size)
 	for i, group := range cla.GetEndpoints() {
 		for j, e := range group.GetLbEndpoints() {
 			address := simulate.EnvoyAddress(e.GetEndpoint().GetAddress())

@@ -29,6 +29,9 @@ func (u *update) earlyGroups(r *result.Result) (groups []measure.HostGroup, _ er
 	early.Cluster = u.Routed.Old.Cluster
 	for _, client := range u.Clients() {
 		subsets := u.earlySubsets(r, client)
+		if len(subsets) > 0 && proto.Equal(u.Sent.Old.Assignment, u.Sent.New.Assignment) { // in this order, because comparing is slow
+			return nil, nil
+		}
 		for _, name := range slices.Sorted(maps.Keys(subsets)) {
 			o := withMatch(*u.before, subsets[name])
 			was, oldErr := simulate.FromResource(u.Routed.Old, client, o)
@@ -44,14 +47,14 @@ func (u *update) earlyGroups(r *result.Result) (groups []measure.HostGroup, _ er
 	return groups, nil
 }
 
-// hostsMayComeFirst reports whether the hosts change, and the old cluster gets them from where the new one does.
+// hostsMayComeFirst reports whether the old cluster gets its hosts from where the new one does.
 func (u *update) hostsMayComeFirst() bool {
 	if u.Old.Cluster == nil || u.New.Cluster == nil || side.LacksEDS(u.Old) || side.LacksEDS(u.New) {
 		return false
 	}
 
 	hasSameSource := u.Old.Name == u.New.Name && envoyapi.SourceFile(edsConfigOf(u.Old)) == envoyapi.SourceFile(edsConfigOf(u.New))
-	return hasSameSource && u.showsPolicy() && !proto.Equal(u.Sent.Old.Assignment, u.Sent.New.Assignment)
+	return hasSameSource && u.showsPolicy()
 }
 
 // earlySubsets returns the metadata of the old requests. While the cluster stays the same, that is only what no new route selects.

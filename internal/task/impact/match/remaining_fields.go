@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/shallow"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
@@ -98,8 +98,7 @@ func isPlainHost(host *endpointv3.LbEndpoint) bool {
 }
 
 func withoutHosts(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssignment {
-	out := envoyapi.ShallowCopy(cla)
-	out.Endpoints = grouping.Map(cla.GetEndpoints(), envoyapi.ShallowCopy)
+	out := shallow.Assignment(cla)
 	for _, group := range out.Endpoints {
 		group.LbEndpoints = nil
 	}
