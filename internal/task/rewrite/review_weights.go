@@ -22,7 +22,9 @@ func coversChangedWeight(x diag.Finding, before, after *eds.File) bool {
 // ignoredEqualWeights warns of ignored locality weights that the edit makes equal. The rule reports only weights that differ, so
 // the original's findings tell which are ignored.
 func (f *File) ignoredEqualWeights(after *eds.File, reported []diag.Finding) (warnings []diag.Finding) {
-	if slices.Equal(allLocalityWeights(f.File.File), allLocalityWeights(after)) { // this spares a validation
+	hasCluster := func(r *eds.Resource) bool { return r.Cluster != nil }
+	ruleApplies := f.Profile.Validation.Cluster != nil || slices.ContainsFunc(slices.Concat(f.Resources, after.Resources), hasCluster)
+	if !ruleApplies || slices.Equal(allLocalityWeights(f.File.File), allLocalityWeights(after)) { // this spares a validation
 		return nil
 	}
 

@@ -63,10 +63,14 @@ func (p *shiftProblem) side(r selector.Ref) int {
 }
 
 // share returns the share of the selection. The selector is not applied again, because it may match on weights.
-func (p *shiftProblem) share(r *simulate.Result) (sum float64) {
-	for _, e := range r.Endpoints {
-		if p.selected[refOf(e)] {
-			sum += e.Share
+func (p *shiftProblem) share(r *simulate.Result) float64 {
+	return p.sum(r, func(e *simulate.Endpoint) float64 { return e.Share })
+}
+
+func (p *shiftProblem) sum(r *simulate.Result, shareOf func(*simulate.Endpoint) float64) (sum float64) {
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; p.selected[refOf(*e)] {
+			sum += shareOf(e)
 		}
 	}
 	return sum

@@ -11,7 +11,6 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -183,7 +182,7 @@ func solveAndCheck(problems []*shiftProblem, s selector.Selector) (*endpointv3.C
 			return nil, nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",
 				describe(found.result), describe(p.before), phrase.Percent(t.share))
 		}
-		move := Move{Of: s.String(), Before: p.share(p.before), After: t.share, Busy: p.share(busyshare.Apply(t.result))}
+		move := Move{Of: s.String(), Before: p.share(p.before), After: t.share, Busy: p.sum(t.result, (*simulate.Endpoint).ShareUnderLoad)}
 		outcomes = append(outcomes, Traffic{Moves: []Move{move}, Result: t.result})
 	}
 	return found.assignment, outcomes, nil
