@@ -26,6 +26,14 @@ func (w *Workspace) Sampled(name string) *Sampled {
 	return s
 }
 
+// HasSamples reports whether any file is Sampled.
+func (w *Workspace) HasSamples() bool {
+	for range w.sampled.Range {
+		return true
+	}
+	return false
+}
+
 // withSamples returns a template with samples for its placeholders, if they allow that, and any other file as it is.
 func (w *Workspace) withSamples(f *File) *File {
 	t := f.template

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
 
 	"github.com/edsctl/edsctl/internal/base/fserror"
 )
@@ -79,11 +81,19 @@ func readRegular(name string, size, maxBytes int64) ([]byte, error) {
 	if size > maxBytes {
 		return nil, &TooLargeError{maxBytes}
 	}
-	data, err := os.ReadFile(name)
-	if err == nil && int64(len(data)) > maxBytes { // it grew, or it is in /proc, which reports no sizes
+	// os.ReadFile makes twice the system calls: it asks for the size again, and sets and clears this flag.
+	f, err := os.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, fserror.Bare(err)
+	}
+	defer func() { _ = f.Close() }()
+
+	data := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+	read, err := data.ReadFrom(f)
+	if err == nil && read > maxBytes { // it grew, or it is in /proc, which reports no sizes
 		return nil, &TooLargeError{maxBytes}
 	}
-	return data, fserror.Bare(err)
+	return data.Bytes(), fserror.Bare(err)
 }
 
 func readAll(r io.Reader, maxBytes int64) ([]byte, error) {

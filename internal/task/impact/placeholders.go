@@ -13,6 +13,9 @@ import (
 // could not be sampled, so that all their resources would seem added or removed, or a plain file has gained a placeholder,
 // which is a mistake.
 func UnfitSamples(before, after side.Side) (names [2][]string) {
+	if !before.Workspace.HasSamples() && !after.Workspace.HasSamples() { // pairing thousands of files is slow
+		return names
+	}
 	for oldName, newName := range match.PairFiles(before, after, nil).NewNames {
 		was, now := before.Workspace.Sampled(oldName), after.Workspace.Sampled(newName)
 		onlyOldSampled := was != nil && now == nil

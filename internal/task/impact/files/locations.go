@@ -25,7 +25,7 @@ func renamesBootstrap(p result.FilePair) bool {
 // compareLocations reports the xDS files that have moved, which the search for a referenced file may still find although
 // Envoy would not.
 func (c *Comparer) compareLocations(p result.FilePair) {
-	if !c.BothWhole() {
+	if !c.BothWhole() || len(p.New.Followed) == 0 {
 		return
 	}
 	absPath := checkout.AbsPaths()
@@ -55,6 +55,9 @@ func (c *Comparer) compareLocations(p result.FilePair) {
 
 // sharedFiles returns the xDS files that both versions of a file lead to.
 func sharedFiles(p result.FilePair, isShared func(name string) bool) (names []string) {
+	if len(p.New.Followed) == 0 { // as for most files, which then need no system call
+		return nil
+	}
 	absPath := checkout.AbsPaths()
 	before := grouping.Set(p.Old.Followed, absPath)
 	for _, name := range p.New.Followed {
