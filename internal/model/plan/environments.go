@@ -56,7 +56,7 @@ func (x *index) pairEnvironments() pairs {
 		for _, i := range e.deployed {
 			delete(all.replaced, i.original)
 		}
-		all.addDeclared(infer(e.deployed, false), e.name)
+		all.addDeclared(infer(e.deployed, terms{}), e.name)
 	}
 	return all
 }

@@ -98,7 +98,7 @@ func newGrouper(all pairs) *grouper {
 		}
 	}
 
-	for _, links := range grouping.By(all.links, func(l link) target { return target{l.routes, l.cluster.name} }) {
+	for _, links := range grouping.By(all.links, func(l link) want { return wantOf(l.routes, l.cluster) }) {
 		routes := links[0].routes
 		if g.targets[routes] == nil {
 			g.targets[routes] = claims{}

@@ -38,8 +38,8 @@ type pairs struct {
 // inference finds the pairs among some items.
 type inference struct {
 	pairs
-	items      []*item
-	withDoubts bool
+	items []*item
+	terms terms
 
 	usesOf     map[*item][]use     // by cluster
 	requesters map[*item][]*item   // the listeners of some routes
@@ -51,8 +51,8 @@ type ownedName struct {
 	name string
 }
 
-func infer(items []*item, withDoubts bool) pairs {
-	n := &inference{items: items, withDoubts: withDoubts, usesOf: map[*item][]use{}, requesters: map[*item][]*item{}, ownCluster: map[ownedName]*item{}}
+func infer(items []*item, t terms) pairs {
+	n := &inference{items: items, terms: t, usesOf: map[*item][]use{}, requesters: map[*item][]*item{}, ownCluster: map[ownedName]*item{}}
 	n.pairHosts()
 	n.pairRequests()
 
@@ -99,8 +99,8 @@ func (n *inference) pairHosts() {
 		if service == "" {
 			continue
 		}
-		m := matching{askers, answers[service], func(_, _ *item) bool { return true }, func(i *item) bool { return hasOwn[i] }}
-		for _, p := range m.run(n.withDoubts) {
+		m := matching{name: service, askers: askers, answers: answers[service], isSettled: hasOwn}
+		for _, p := range m.run(n.terms) {
 			n.usesOf[p.asker] = append(n.usesOf[p.asker], use{p.asker, p.answer, deployment.Evidence{Origin: p.origin}})
 		}
 	}
@@ -126,10 +126,12 @@ func (n *inference) pairRequests() {
 		}
 	}
 
+	certain := n.terms
+	certain.withDoubts = false
 	answers := byName(grouping.Where(routes, (*item).isServed), ownName)
 	listeners := byName(ofKind(n.items, listenerKind), (*item).requests)
 	for _, name := range slices.Sorted(maps.Keys(listeners)) {
-		m := matching{answers: answers[name], allows: func(_, _ *item) bool { return true }, isSettled: func(*item) bool { return false }}
+		m := matching{name: name, answers: answers[name]}
 		for _, l := range listeners[name] {
 			if r := own[loaded{l.root, ownedName{l.home, name}}]; r != nil {
 				n.addRequest(pair{l, r, deployment.Reference})
@@ -137,7 +139,7 @@ func (n *inference) pairRequests() {
 				m.askers = append(m.askers, l)
 			}
 		}
-		for _, p := range m.run(false) {
+		for _, p := range m.run(certain) {
 			n.addRequest(p)
 		}
 	}
@@ -192,7 +194,7 @@ func (n *inference) pairRoutes(senders, clusters []*item, name string) {
 		return asksForSender && slices.Contains(receivers[sender], nil)
 	}
 	askers := grouping.Where(senders, func(sender *item) bool { return len(receivers[sender]) > 0 })
-	for _, p := range (matching{askers, clusters, canReceive, func(i *item) bool { return hasRoutes[i] }}).run(n.withDoubts) {
+	for _, p := range (matching{name, askers, clusters, canReceive, hasRoutes}).run(n.terms) {
 		reached[p.asker] = append(reached[p.asker], p)
 	}
 
@@ -226,7 +228,7 @@ func (n *inference) pairRoutesWithHosts(senders, clusters []*item, reached map[*
 		return links
 	}
 	isJoined := func(sender, end *item) bool { return len(linksOf(sender, end)) > 0 }
-	for _, p := range (matching{senders, grouping.Distinct(ends), isJoined, func(*item) bool { return false }}).run(n.withDoubts) {
+	for _, p := range (matching{name: clusters[0].name, askers: senders, answers: grouping.Distinct(ends), allows: isJoined}).run(n.terms) {
 		for _, l := range linksOf(p.asker, p.answer) {
 			l.evidence.Origin = max(l.evidence.Origin, p.origin)
 			n.links = append(n.links, l)

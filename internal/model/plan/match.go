@@ -16,11 +16,19 @@ type pair struct {
 
 // matching is the choice of partners for one name.
 type matching struct {
+	name            string
 	askers, answers []*item
-	// allows says what the contents of two items permit, wherever they lie.
+	// allows, if set, says what the contents of two items permit, wherever they lie.
 	allows func(asker, answer *item) bool
 	// isSettled is true for an item that a reference has given a partner. It seeks no other, but may be chosen.
-	isSettled func(*item) bool
+	isSettled map[*item]bool
+}
+
+// terms apply to all the matchings of a plan. The zero value refuses no pair.
+type terms struct {
+	withDoubts bool
+	lost       losses
+	blindSpots blindSpots
 }
 
 // identity is equal for the askers that are versions of each other. The routes of all bootstraps count as one.
@@ -38,12 +46,12 @@ func identityOf(i *item) identity {
 
 // run pairs the nearest first and ties together, and skips a pair if either end has a nearer partner of the same identity. An item
 // that is left without a partner takes the nearest. If asked, it adds the skipped pairs that are the nearest for one of their ends.
-func (m matching) run(withDoubts bool) []pair {
+func (m matching) run(t terms) []pair {
 	if len(m.askers) == 0 || len(m.answers) == 0 {
 		return nil
 	}
 
-	c := &chosen{matching: m, has: map[[2]*item]bool{}, isPaired: map[*item]bool{}}
+	c := &chosen{matching: m, terms: t, has: map[[2]*item]bool{}, isPaired: map[*item]bool{}}
 	if len(m.askers) == 1 && len(m.answers) == 1 { // as for most names
 		c.addOnlyPair()
 		return c.pairs
@@ -54,13 +62,13 @@ func (m matching) run(withDoubts bool) []pair {
 		c.addNearestFirst(rivals, answers)
 	}
 
-	isAlone := func(i *item) bool { return !c.isPaired[i] && !m.isSettled(i) }
+	isAlone := func(i *item) bool { return !c.isPaired[i] && !m.isSettled[i] }
 	lonelyAskers, lonelyAnswers := grouping.Where(m.askers, isAlone), grouping.Where(m.answers, isAlone)
 	c.addNearestAnswers(lonelyAskers, answers, deployment.LastResort)
 	c.addNearestAskers(lonelyAnswers, m.askers, deployment.LastResort)
 
-	if withDoubts {
-		c.addNearestAnswers(grouping.Where(m.askers, func(i *item) bool { return !m.isSettled(i) }), answers, deployment.Doubtful)
+	if t.withDoubts {
+		c.addNearestAnswers(grouping.Where(m.askers, func(i *item) bool { return !m.isSettled[i] }), answers, deployment.Doubtful)
 		for _, rivals := range versions {
 			c.addNearestAskers(m.answers, rivals, deployment.Doubtful)
 		}
@@ -75,36 +83,45 @@ func (m matching) run(withDoubts bool) []pair {
 // chosen has the pairs of a matching so far.
 type chosen struct {
 	matching
+	terms
 	pairs    []pair
 	has      map[[2]*item]bool
 	isPaired map[*item]bool
 }
 
 func (c *chosen) add(p pair) {
-	if ends := [2]*item{p.asker, p.answer}; !c.has[ends] {
-		c.has[ends], c.isPaired[p.asker], c.isPaired[p.answer] = true, true, true
+	ends := [2]*item{p.asker, p.answer}
+	if c.has[ends] {
+		return
+	}
+
+	c.has[ends], c.isPaired[p.asker], c.isPaired[p.answer] = true, true, true
+	if p.origin != deployment.LastResort || !c.blindSpots.mayHaveNearer(p.asker, p.answer, c.name) {
 		c.pairs = append(c.pairs, p)
 	}
 }
 
 func (c *chosen) permits(asker, answer *item) bool {
-	return canPair(asker, answer) && c.allows(asker, answer)
+	if !canPair(asker, answer) || c.lost.areHiddenBy(asker, answer) {
+		return false
+	}
+	return c.allows == nil || c.allows(asker, answer)
 }
 
 func (c *chosen) addOnlyPair() {
 	asker, answer := c.askers[0], c.answers[0]
 	switch {
 	case !c.permits(asker, answer):
-	case !c.isSettled(asker):
+	case !c.isSettled[asker]:
 		c.add(pair{asker, answer, deployment.Nearest})
-	case !c.isSettled(answer):
+	case !c.isSettled[answer]:
 		c.add(pair{asker, answer, deployment.LastResort})
 	}
 }
 
 // addNearestFirst pairs the askers of one identity. Each round takes the nearest pairs among the items that have no partner yet.
 func (c *chosen) addNearestFirst(rivals []*item, answers finder) {
-	free := grouping.Where(rivals, func(i *item) bool { return !c.isSettled(i) })
+	free := grouping.Where(rivals, func(i *item) bool { return !c.isSettled[i] })
 	isTaken := map[*item]bool{}
 	for {
 		var best nearness

@@ -79,10 +79,10 @@ func TestMatchingFollowsTheRule(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(500) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		m := matching{randomItems(r, clusterKind), randomItems(r, hostsKind), func(_, _ *item) bool { return true }, func(*item) bool { return false }}
+		m := matching{askers: randomItems(r, clusterKind), answers: randomItems(r, hostsKind)}
 
 		got := map[string]deployment.Origin{}
-		for _, p := range m.run(false) {
+		for _, p := range m.run(terms{}) {
 			got[describe(p)] = p.origin
 		}
 		if diff := cmp.Diff(compareAll(m.askers, m.answers), got); diff != "" {

@@ -83,10 +83,8 @@ func Link(files []*eds.File, s Settings) *Result {
 
 // pairAll applies the environments, and infers the pairs that have an unlisted file.
 func (x *index) pairAll(past *history, withDoubts bool) pairs {
-	inferred := infer(x.openItems(), withDoubts)
+	inferred := infer(x.openItems(), terms{withDoubts, past.lost, blindSpots{x.unreadable, x.positionOf}})
 	all := x.pairEnvironments()
 	all.addUnlisted(inferred)
-	past.revealRemovals(&all)
-	x.withdrawLastResorts(&all)
 	return all
 }

@@ -32,22 +32,24 @@ func idOf(i *item) itemID {
 // history is a Record in terms of the present items.
 type history struct {
 	links []link
-	// lostHosts has the clusters whose assignments are all gone.
-	lostHosts map[*item]bool
-	// lostClusters has the routes and the assignments whose clusters of one name are all gone.
-	lostClusters map[target]bool
+	lost  losses
 }
 
-// target is the name of a cluster, as some routes or an assignment see it.
-type target struct {
-	from    *item
-	cluster string
+// losses is true for the partners that are all gone.
+type losses map[want]bool
+
+// want stands for the partners of an item that have one kind and name.
+type want struct {
+	from *item
+	identity
 }
+
+func wantOf(from, partner *item) want { return want{from, identity{partner.kind, partner.name}} }
 
 // follow finds the present version of each recorded item, and marks the items that are new. A moved one is the nearest added item
 // of the same name. r may be nil.
 func (r *Record) follow(x *index) *history {
-	past := &history{lostHosts: map[*item]bool{}, lostClusters: map[target]bool{}}
+	past := &history{lost: losses{}}
 	if r == nil {
 		return past
 	}
@@ -72,8 +74,7 @@ func (r *Record) follow(x *index) *history {
 	}
 
 	past.keepLinks(r, successors)
-	past.findLostHosts(r, successors)
-	past.findLostClusters(r, successors)
+	past.findLosses(r, successors)
 	return past
 }
 
@@ -87,66 +88,39 @@ func (past *history) keepLinks(r *Record, successors map[*item]*item) {
 	}
 }
 
-func (past *history) findLostHosts(r *Record, successors map[*item]*item) {
-	uses := slices.Clone(r.uses)
-	for _, old := range r.items { // a proxy that has everything itself is not planned
-		if old.loader != nil {
-			uses = append(uses, use{cluster: old.loader, hosts: old})
+// findLosses compares the partners that each item had with those that remain. A last resort that remains does not count, because it
+// may belong to another environment.
+func (past *history) findLosses(r *Record, successors map[*item]*item) {
+	remains := map[want]bool{}
+	add := func(from, partner *item, origin deployment.Origin) {
+		if successors[from] == nil || partner == nil {
+			return
 		}
+		w := wantOf(successors[from], partner)
+		remains[w] = remains[w] || successors[partner] != nil && origin < deployment.LastResort
+		past.lost[w] = (past.lost[w] || successors[partner] == nil) && !remains[w]
 	}
-	for _, uses := range grouping.By(uses, func(u use) *item { return u.cluster }) {
-		cluster := successors[uses[0].cluster]
-		isGone := func(u use) bool { return u.hosts != nil && successors[u.hosts] == nil }
-		remains := func(u use) bool { return successors[u.hosts] != nil && u.Origin < deployment.LastResort }
-		if cluster != nil && cluster.service == uses[0].cluster.service {
-			past.lostHosts[cluster] = slices.ContainsFunc(uses, isGone) && !slices.ContainsFunc(uses, remains)
-		}
-	}
-}
 
-func (past *history) findLostClusters(r *Record, successors map[*item]*item) {
-	hasCluster := map[target]bool{}
-	add := func(from, cluster *item, origin deployment.Origin) {
-		t := target{successors[from], cluster.name}
-		if t.from != nil && origin < deployment.LastResort {
-			hasCluster[t] = hasCluster[t] || successors[cluster] != nil
-		}
-	}
-	for _, l := range r.links {
-		add(l.routes, l.cluster, l.evidence.Origin)
+	for _, old := range r.items { // a proxy that has everything itself is not planned
+		add(old.loader, old, deployment.Reference)
 	}
 	for _, u := range r.uses {
-		add(u.hosts, u.cluster, u.Origin)
+		add(u.cluster, u.hosts, u.Origin)
+		if u.Origin < deployment.LastResort {
+			add(u.hosts, u.cluster, u.Origin)
+		}
 	}
-
-	for t, remains := range hasCluster {
-		past.lostClusters[t] = !remains
+	for _, request := range r.requests {
+		add(request.listener, request.routes, request.Origin)
+	}
+	for _, l := range r.links {
+		if l.evidence.Origin < deployment.LastResort {
+			add(l.routes, l.cluster, l.evidence.Origin)
+		}
 	}
 }
 
-// revealRemovals leaves an item without a partner if it has lost its own, and would take that of another environment.
-func (past *history) revealRemovals(all *pairs) {
-	isSubstitute := func(from, cluster *item, e deployment.Evidence) bool {
-		return past.lostClusters[target{from, cluster.name}] && e.IsInferred() && !cluster.isNew
-	}
-	all.links = slices.DeleteFunc(all.links, func(l link) bool {
-		return isSubstitute(l.routes, l.cluster, l.evidence) || isSubstitute(l.hosts, l.cluster, l.Evidence)
-	})
-	for i, u := range all.uses {
-		if isSubstitute(u.hosts, u.cluster, u.Evidence) {
-			all.uses[i] = use{cluster: u.cluster}
-		}
-	}
-
-	reveal := func(u *use) {
-		if past.lostHosts[u.cluster] && u.hosts != nil && u.IsInferred() && !u.hosts.isNew {
-			*u = use{cluster: u.cluster}
-		}
-	}
-	for i := range all.uses {
-		reveal(&all.uses[i])
-	}
-	for i := range all.links {
-		reveal(&all.links[i].use)
-	}
+// areHiddenBy reports whether either of two items has lost its partners, and the other is no successor but another environment's.
+func (lost losses) areHiddenBy(a, b *item) bool {
+	return lost[wantOf(a, b)] && !b.isNew || lost[wantOf(b, a)] && !a.isNew
 }

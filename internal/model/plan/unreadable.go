@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"slices"
-
-	"github.com/edsctl/edsctl/internal/model/deployment"
-)
+import "slices"
 
 // Unreadable is a file whose resources are not known.
 type Unreadable struct {
@@ -12,31 +8,17 @@ type Unreadable struct {
 	Mentions func(name string) bool
 }
 
-// withdrawLastResorts removes those for which an unreadable file may have a nearer partner.
-func (x *index) withdrawLastResorts(all *pairs) {
-	if len(x.unreadable) == 0 {
-		return
-	}
+// blindSpots are the unreadable files of an index.
+type blindSpots struct {
+	files      []Unreadable
+	positionOf func(file string) *position
+}
 
-	isHidden := func(a, b *item, name string, e deployment.Evidence) bool {
-		if e.Origin != deployment.LastResort || b == nil {
-			return false
-		}
-		apart := nearnessOf(a.at, b.at)
-		return slices.ContainsFunc(x.unreadable, func(f Unreadable) bool {
-			at := x.positionOf(f.File)
-			isNearer := nearnessOf(a.at, at).compare(apart) > 0 || nearnessOf(b.at, at).compare(apart) > 0
-			return isNearer && f.Mentions(name)
-		})
-	}
-	isUseHidden := func(u use) bool { return isHidden(u.cluster, u.hosts, u.cluster.service, u.Evidence) }
-
-	all.links = slices.DeleteFunc(all.links, func(l link) bool {
-		return isUseHidden(l.use) || isHidden(l.routes, l.hosts, l.cluster.name, l.evidence)
+// mayHaveNearer reports whether one of the files may have a nearer partner, with a name, for either of two items.
+func (spots blindSpots) mayHaveNearer(a, b *item, name string) bool {
+	return slices.ContainsFunc(spots.files, func(f Unreadable) bool {
+		at, apart := spots.positionOf(f.File), nearnessOf(a.at, b.at)
+		isNearer := nearnessOf(a.at, at).compare(apart) > 0 || nearnessOf(b.at, at).compare(apart) > 0
+		return isNearer && f.Mentions(name)
 	})
-	for i, u := range all.uses {
-		if isUseHidden(u) {
-			all.uses[i] = use{cluster: u.cluster}
-		}
-	}
 }
