@@ -87,8 +87,11 @@ func (w *Workspace) addEmptied(emptied map[*File][]diag.Finding, group []*File, 
 	}
 }
 
-// holdsResources reports whether a file is Envoy's, as opposed to another kind of document that may embed such a text.
-func (f *File) holdsResources() bool { return hasContent(f.File) && len(f.Embedded) == 0 }
+// holdsResources reports whether a file is Envoy's, as opposed to another kind of document that may embed such a text. Linking
+// leaves a file of clusters without content if they all have assignments elsewhere.
+func (f *File) holdsResources() bool {
+	return (hasContent(f.File) || len(f.Docs) > 0 && !f.Skipped) && len(f.Embedded) == 0
+}
 
 func (f *File) isLoaded() bool { return f.Referenced || f.isLoadedByNeighbour() }
 
