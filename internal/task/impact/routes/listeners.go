@@ -271,8 +271,8 @@ func (c *Comparer) compareListeners(p match.ProxyPair, was, now *listener) (skip
 		switch {
 		case !c.concerns(pair.Old.node(), pair.New.node()):
 			continue
-		case c.losesRoutes(pair.Old, pair.New):
-			c.failLostRoutes(pair.Old)
+		case c.losesRoutes(pair.Old, pair.New), c.fallsToOtherRoutes(pair.Old, pair.New):
+			c.reportLostRoutes(pair.Old, pair.New)
 		case pair.Old != nil && pair.New != nil && pair.Old.Known != pair.New.Known:
 			skipped = append(skipped, pair.New.Name)
 		case pair.Old == nil || pair.New == nil:

@@ -17,21 +17,40 @@ import (
 // losesRoutes reports whether a filter chain still asks for a route configuration that the change removes from the tree. One
 // that has only moved out of the listener's reach is not lost. Either version of the chain may be nil.
 func (c *Comparer) losesRoutes(was, now *chain) bool {
-	if was == nil || now == nil || !c.BothWhole() || c.AssignmentsOnly {
-		return false
-	}
-	if was.config == nil || now.config != nil {
-		return false
-	}
-	if was.rds == nil || !asksAlike(was.rds, now.rds) {
-		return false
-	}
-	if c.losesPathTo(was) {
+	if !c.keepsAsking(was, now) || now.config != nil || c.losesPathTo(was) {
 		return false
 	}
 
 	name := was.config.GetName()
 	return countRouteConfigs(c.New, name) < countRouteConfigs(c.Old, name)
+}
+
+// fallsToOtherRoutes reports whether the routes of a filter chain are removed, and it is left with a namesake that was there before.
+// Either version of the chain may be nil.
+func (c *Comparer) fallsToOtherRoutes(was, now *chain) bool {
+	if !c.keepsAsking(was, now) || now.config == nil {
+		return false
+	}
+
+	name, oldFile, newFile := was.config.GetName(), c.Old.PairedName(was.routes.File), c.New.PairedName(now.routes.File)
+	return oldFile != newFile && !hasRouteConfig(c.New, oldFile, name) && hasRouteConfig(c.Old, newFile, name)
+}
+
+// keepsAsking reports whether a filter chain had its routes by RDS, and still asks for them on a side that would show them.
+func (c *Comparer) keepsAsking(was, now *chain) bool {
+	if was == nil || now == nil || !c.BothWhole() || c.AssignmentsOnly {
+		return false
+	}
+	return was.config != nil && was.rds != nil && asksAlike(was.rds, now.rds)
+}
+
+func hasRouteConfig(s *side.Index, pairedFile, name string) bool {
+	for message, at := range s.Places {
+		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name && s.PairedName(at.File) == pairedFile {
+			return true
+		}
+	}
+	return false
 }
 
 // asksAlike reports whether two versions of rds ask the same source for the same name, whatever their timeouts.
@@ -71,8 +90,8 @@ func (c *Comparer) removalOfRoutes(was *chain) diff.Change {
 	return c.Located(diff.Change{Kind: diff.RouteRemoved, Old: "route configuration", Effect: diff.Computed}, was.routes, side.Place{})
 }
 
-// failLostRoutes reports a route configuration once, however many filter chains ask for it.
-func (c *Comparer) failLostRoutes(was *chain) {
+// reportLostRoutes reports a route configuration once, however many filter chains ask for it.
+func (c *Comparer) reportLostRoutes(was, now *chain) {
 	r := result.New(was.config.GetName(), was.routes.File, "", c.removalOfRoutes(was))
 	isSame := func(other *result.Result) bool {
 		return other.Name == r.Name && other.OldFile == r.OldFile && len(other.Changes) == 1 && other.Changes[0].Kind == diff.RouteRemoved
@@ -81,6 +100,13 @@ func (c *Comparer) failLostRoutes(was *chain) {
 		return
 	}
 
-	r.Fail(result.ReasonRemoved, r.Changes[0], "route configuration %s is removed, but it is still in use", result.TheSubject)
+	if now.config == nil {
+		r.Fail(result.ReasonRemoved, r.Changes[0], "route configuration %s is removed, but it is still in use", result.TheSubject)
+	} else {
+		message := "route configuration " + result.TheSubject + " is removed, and its listener keeps the one in " + now.routes.File +
+			", which may be another environment's"
+		reason := result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message)
+		r.AddReason(reason.ForReview("no proxy gets the removed version, or declare the environments"))
+	}
 	c.Add(r)
 }
