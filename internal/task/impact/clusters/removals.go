@@ -1,6 +1,7 @@
 package clusters
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -25,7 +26,7 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 		return
 	}
 
-	successor, awaiting := proxies.New, c.proxyAwaiting(removed)
+	successor, awaiting := cmp.Or(c.proxyLeftWithout(removed), proxies.New), c.proxyAwaiting(removed)
 	if awaiting != nil || c.Old.HasUnnamedCluster(removed) {
 		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
 	}

@@ -14,6 +14,22 @@ import (
 
 // This file judges the assignments that only a name links to their clusters.
 
+// successorsOfUsers returns the new versions of the proxies whose routes led to a removed cluster or assignment.
+func (c *Comparer) successorsOfUsers(removed *eds.Resource) (successors []*side.Proxy) {
+	owner := c.Old.DeploymentOf(removed)
+	if owner == nil {
+		return nil
+	}
+
+	users := owner.RoutingOf(removed).Users
+	for _, p := range c.Proxies {
+		if p.Old != nil && p.New != nil && slices.Contains(users, p.Old.Deployment) {
+			successors = append(successors, p.New)
+		}
+	}
+	return successors
+}
+
 // proxyAwaiting returns a proxy that used a removed assignment, and now asks for it in vain. It may return nil.
 func (c *Comparer) proxyAwaiting(removed *eds.Resource) *side.Proxy {
 	if !side.IsPairedByName(removed) {
@@ -21,20 +37,22 @@ func (c *Comparer) proxyAwaiting(removed *eds.Resource) *side.Proxy {
 	}
 
 	name := removed.ClusterName()
-	isUser := map[*deployment.Deployment]bool{}
-	for _, a := range c.Old.Assignments {
-		if a.Resource == removed {
-			isUser = grouping.Set(a.Deployment.RoutingOf(removed).Users, func(d *deployment.Deployment) *deployment.Deployment { return d })
+	for _, p := range c.successorsOfUsers(removed) {
+		cluster := p.Assignment(name)
+		asksInVain := cluster != nil && cluster.Name == removed.Name && deployment.NeedsAssignment(cluster) && !p.HasHosts(cluster)
+		if asksInVain && sendsTo(p, name) {
+			return p
 		}
 	}
-	for _, p := range c.Proxies {
-		if p.Old == nil || p.New == nil || !isUser[p.Old.Deployment] {
-			continue
-		}
-		cluster := p.New.Assignment(name)
-		asksInVain := cluster != nil && cluster.Name == removed.Name && deployment.NeedsAssignment(cluster) && !p.New.HasHosts(cluster)
-		if asksInVain && sendsTo(p.New, name) {
-			return p.New
+	return nil
+}
+
+// proxyLeftWithout returns a proxy that still routes to a removed cluster, and is paired with no other of its name. It may return nil.
+func (c *Comparer) proxyLeftWithout(removed *eds.Resource) *side.Proxy {
+	name := removed.ClusterName()
+	for _, p := range c.successorsOfUsers(removed) {
+		if !p.FindsCluster(name) && p.Uses(name) {
+			return p
 		}
 	}
 	return nil

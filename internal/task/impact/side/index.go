@@ -117,6 +117,16 @@ func (s *Index) addClusters() {
 	}
 }
 
+// DeploymentOf returns the deployment of a resource's cluster, which need not be a proxy. It returns nil if there is no cluster.
+func (s *Index) DeploymentOf(r *eds.Resource) *deployment.Deployment {
+	for _, f := range s.Files {
+		if d := f.Deployments.Of(r); d != nil {
+			return d
+		}
+	}
+	return nil
+}
+
 // PairedName returns the name that a file has on the new side, or its own if it has none there.
 func (s *Index) PairedName(file string) string { return cmp.Or(s.NewNames[file], file) }
 
