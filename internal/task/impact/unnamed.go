@@ -94,7 +94,9 @@ func (p *comparedPaths) changes(u *match.Update) bool {
 
 func (p *comparedPaths) excludes(r *result.Result) bool {
 	isOwn := p.has(r.OldFile) || p.has(r.NewFile)
-	if r.Same() {
+	isEmptySubset := func(reason result.Reason) bool { return reason.Kind == "destination-without-hosts" }
+	fails := slices.ContainsFunc(r.Traffic, result.FailsMore) || slices.ContainsFunc(r.Reasons, isEmptySubset) || r.SubsetHarm != nil
+	if r.Same() && !fails {
 		return !isOwn
 	}
 
@@ -102,8 +104,6 @@ func (p *comparedPaths) excludes(r *result.Result) bool {
 		return p.has(change.File) || isOwn && slices.Contains([]string{"", r.OldFile, r.NewFile}, change.File)
 	}
 	isOutside := func(change diff.Change) bool { return p.changedOutside[cmp.Or(change.File, r.NewFile, r.OldFile)] }
-	isEmptySubset := func(reason result.Reason) bool { return reason.Kind == "destination-without-hosts" }
-	fails := slices.ContainsFunc(r.Traffic, result.FailsMore) || slices.ContainsFunc(r.Reasons, isEmptySubset) || r.SubsetHarm != nil
 	switch {
 	case len(p.changedOutside) == 0, slices.ContainsFunc(r.Changes, isInPaths), concerns(r, p.changed), p.hasLostFile(r):
 		return false
