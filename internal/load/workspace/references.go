@@ -83,12 +83,18 @@ func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 				return
 			}
 		}
+		hasOwnEnding := false // as when cds/web.yaml refers to /etc/envoy/eds/web.yaml
 		for _, dir := range dirs {
 			for _, place := range suffixesIn(dir, clean) {
-				if !yield(place) {
+				if place == from {
+					hasOwnEnding = true
+				} else if !yield(place) {
 					return
 				}
 			}
+		}
+		if hasOwnEnding && !yield(from) {
+			return
 		}
 		if isAbsolute && !comesFirst {
 			yield(clean)
