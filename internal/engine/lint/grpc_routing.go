@@ -64,6 +64,7 @@ func (k configCheck) grpcRDS(config *routev3.RouteConfiguration, at diag.Path) {
 		k.report(problemf(ruleGRPCRouting, at.Field("name"), "a route configuration needs a name for gRPC"))
 	}
 	k.grpcRoutes(config, at)
+	k.grpcTargetsOf(config, at)
 }
 
 func (k configCheck) grpcRoutes(config *routev3.RouteConfiguration, at diag.Path) {

@@ -130,6 +130,9 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	errs = append(errs, err)
 	out := w.merge(files, reports)
 	out.Findings = append(out.Findings, unmatched...)
+	if len(out.Clients) == 0 { // only clusters and assignments have their own
+		out.Clients = ClientsOf(grouping.Where(files, func(f *File) bool { return len(f.Configs) > 0 })...)
+	}
 	if len(out.Clients) == 0 {
 		out.Clients = w.config.Profile.Validation.Clients
 	}

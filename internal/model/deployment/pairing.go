@@ -32,9 +32,12 @@ func (d *Deployment) usesOf(r *eds.Resource) []*use {
 	return d.set.byCluster[cluster]
 }
 
-// HasRoutesElsewhere reports whether routes lead to an assignment, but are not followed to it, because their cluster has other hosts
-// too or they are in other files. d may be nil.
+// HasRoutesElsewhere reports whether routes may lead to an assignment without being followed to it, because their cluster has other
+// hosts too, or they are in other files or in one that is not selected. d may be nil.
 func (d *Deployment) HasRoutesElsewhere(r *eds.Resource) bool {
+	if d != nil && d.set != nil && len(d.set.inputs.Unselected) > 0 {
+		return true
+	}
 	return slices.ContainsFunc(d.usesOf(r), func(u *use) bool {
 		return u.Origin != Reference || slices.ContainsFunc(u.Routes, func(reach Reach) bool { return reach.Origin != Reference })
 	})

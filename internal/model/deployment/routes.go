@@ -42,6 +42,8 @@ type Chain struct {
 
 	FilterMayChooseSubset bool // kept here because fieldclass.MayChooseSubset reads every route
 	MayBePreempted        bool // likewise for fieldclass.MayPreempt
+
+	isAlternative bool // its listener's own deployment has other routes of the same name
 }
 
 // Routes returns the listener or route configuration that holds the routes.
@@ -146,6 +148,12 @@ func (d *Deployment) ChainsOf(rc *routev3.RouteConfiguration) []*Chain {
 	return d.set.managers()[rc]
 }
 
+// ChainsCheckedAt returns those of ChainsOf whose listener is not validated with these routes, because it has others too or its file
+// is not selected. d may be nil.
+func (d *Deployment) ChainsCheckedAt(rc *routev3.RouteConfiguration) []*Chain {
+	return grouping.Where(d.ChainsOf(rc), func(c *Chain) bool { return c.isAlternative || d.set.inputs.Unselected[c.Parts[0].File] })
+}
+
 // ManagersOf returns the connection managers of ChainsOf.
 func (d *Deployment) ManagersOf(rc *routev3.RouteConfiguration) []*hcmv3.HttpConnectionManager {
 	return grouping.Map(d.ChainsOf(rc), func(c *Chain) *hcmv3.HttpConnectionManager { return c.HTTP })
@@ -179,7 +187,7 @@ func (s *Set) findManagers() managersByRoutes {
 
 func (c *Chain) withRoutes(file string, routes *routev3.RouteConfiguration) *Chain {
 	with := new(*c)
-	with.Config = routes
+	with.Config, with.isAlternative = routes, true
 	with.Parts = []Part{c.Parts[0], {file, routes}}
 	with.FilterMayChooseSubset = fieldclass.MayChooseSubset(c.Listener, c.HTTP, routes)
 	return with
