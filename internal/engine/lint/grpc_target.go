@@ -29,10 +29,8 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 		return
 	}
 
-	for _, chain := range k.c.Deployment.Chains() {
-		if chain.Listener == l {
-			k.targetHost(chain, at.Field("name"))
-		}
+	for _, chain := range k.c.Deployment.ChainsCheckedWith(l) {
+		k.targetHost(chain, at.Field("name"))
 	}
 }
 
@@ -55,7 +53,7 @@ func (k configCheck) targetHost(chain *deployment.Chain, at diag.Path) {
 		if reason := route.UnusableByGRPC(host); reason != "" {
 			p := problemf(ruleGRPCNoUsableRoute, at, "every call to %q fails: %s", target, reason)
 			p.FailsRequests = true
-			k.report(p)
+			k.report(k.c.withRoutePairing(p, chain))
 		}
 		return
 	}
@@ -73,5 +71,5 @@ func (k configCheck) targetHost(chain *deployment.Chain, at diag.Path) {
 		p.Hint = fmt.Sprintf("remove the domain %q, which keeps gRPC from matching any other", domain)
 	}
 	p.GRPC.Message = fmt.Sprintf("could not find VirtualHost for %q", target)
-	k.report(p)
+	k.report(k.c.withRoutePairing(p, chain))
 }

@@ -230,6 +230,15 @@ func ClientsOf(files ...*File) (clients []diag.Client) {
 	return clients
 }
 
+// clientsOfRouting returns gRPC if all listeners and routes in some files are only for that, and otherwise the chosen clients.
+func (w *Workspace) clientsOfRouting(files []*File) []diag.Client {
+	clients := ClientsOf(grouping.Where(files, func(f *File) bool { return len(f.Configs) > 0 })...)
+	if slices.Equal(clients, []diag.Client{diag.GRPC}) {
+		return clients
+	}
+	return w.config.Profile.Validation.Clients
+}
+
 // JoinClients returns the clients of two lists, in their usual order.
 func JoinClients(a, b []diag.Client) []diag.Client {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))

@@ -43,7 +43,7 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 	meant := clustersByTitle(unasked, waiting)
 	for _, d := range directories {
 		maps.Copy(meant, w.clustersByOwnName(d, written[d.path], waiting))
-		if a, cluster := d.findRename(written[d.path], w.config.Input.Tree); a != nil {
+		if a, cluster := d.findRename(written[d.path], waiting.byDirectory[d.path], w.config.Input.Tree); a != nil {
 			meant[a] = cluster
 		}
 		d.checkCopies()
@@ -56,29 +56,30 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 // waitingClusters are those that ask a server for an assignment, and get none of their own.
 type waitingClusters struct {
 	byRequest, byOwnName map[string]*eds.Resource
+	byDirectory          map[string][]*eds.Resource // without those of Config.ClusterFile
 }
 
 func (w *Workspace) findWaiting(inputs []*eds.Resource, linked []*File) waitingClusters {
-	waiting := waitingClusters{map[string]*eds.Resource{}, map[string]*eds.Resource{}}
+	waiting := waitingClusters{map[string]*eds.Resource{}, map[string]*eds.Resource{}, map[string][]*eds.Resource{}}
 	add := func(r *eds.Resource) {
-		if awaitsServer(r) {
-			waiting.byRequest[r.Name], waiting.byOwnName[r.ClusterName()] = r, r
-		}
+		waiting.byRequest[r.Name], waiting.byOwnName[r.ClusterName()] = r, r
 	}
 
 	for _, f := range slices.Backward(linked) {
-		for _, r := range f.writtenResources() {
+		for _, r := range f.writtenWithRepeats() {
 			entry := cmp.Or(r.NamedBy, r)
 			isReplaced := w.clusters[entry.Name] != nil
-			if r.Cluster != nil && !isReplaced && f.Deployments.WaitsForHosts(r) {
+			if awaitsServer(entry) && !isReplaced && f.Deployments.WaitsForHosts(entry) {
 				add(entry)
+				dir := filepath.Dir(entry.File)
+				waiting.byDirectory[dir] = append(waiting.byDirectory[dir], entry)
 			}
 		}
 	}
 
 	isSupplied := grouping.Set(separateAssignments(inputs), func(r *eds.Resource) string { return r.Name })
 	for _, r := range w.GivenClusters() {
-		if !isSupplied[r.Name] {
+		if awaitsServer(r) && !isSupplied[r.Name] {
 			add(r)
 		}
 	}
@@ -138,25 +139,24 @@ func unaskedAmong(resources []*eds.Resource) []*eds.Resource {
 
 // writtenResources returns the resources of an input, unless a proxy has reported them or another input has them too.
 func (f *File) writtenResources() []*eds.Resource {
+	return slices.DeleteFunc(f.writtenWithRepeats(), f.Deployments.SharesAssignment)
+}
+
+// writtenWithRepeats also returns the clusters whose assignments are reported with an equal cluster.
+func (f *File) writtenWithRepeats() []*eds.Resource {
 	if f.Referenced || !f.isWrittenConfig() {
 		return nil
 	}
-	return slices.DeleteFunc(f.Used(), func(r *eds.Resource) bool { return r.Reported() || f.Deployments.SharesAssignment(r) })
+	return slices.DeleteFunc(f.Used(), (*eds.Resource).Reported)
 }
 
-// findRename returns the only assignment without a cluster and the only cluster without an assignment, or neither.
-func (d directory) findRename(resources []*eds.Resource, tree input.Tree) (assignment, cluster *eds.Resource) {
-	var clusters, assignments []*eds.Resource
-	for _, r := range resources {
-		switch {
-		case r.Kind() == eds.KindUnreadable: // it may be what seems to be missing
-			return nil, nil
-		case lacksCluster(r):
-			assignments = append(assignments, r)
-		case awaitsServer(r):
-			clusters = append(clusters, r)
-		}
+// findRename returns the only assignment without a cluster and the only one of the directory's waiting clusters, or neither.
+func (d directory) findRename(resources, clusters []*eds.Resource, tree input.Tree) (assignment, cluster *eds.Resource) {
+	if slices.ContainsFunc(resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindUnreadable }) {
+		return nil, nil // it may be what seems to be missing
 	}
+
+	assignments := grouping.Where(resources, lacksCluster)
 	if len(assignments) != 1 || len(grouping.Set(clusters, definitionOf)) != 1 { // several bootstraps may load one cluster
 		return nil, nil
 	}

@@ -131,10 +131,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	out := w.merge(files, reports)
 	out.Findings = append(out.Findings, unmatched...)
 	if len(out.Clients) == 0 { // only clusters and assignments have their own
-		out.Clients = ClientsOf(grouping.Where(files, func(f *File) bool { return len(f.Configs) > 0 })...)
-	}
-	if len(out.Clients) == 0 {
-		out.Clients = w.config.Profile.Validation.Clients
+		out.Clients = w.clientsOfRouting(files)
 	}
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, parts[0].variants, w.skippedAssignmentNotes(files), unreadRoutesNotes(files))

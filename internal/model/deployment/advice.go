@@ -9,22 +9,22 @@ import (
 	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
-// Inference names the files of a pair that no setting or reference confirms, as the project's settings would spell them. Cluster
-// and Routes may equal another of them, and Routes may be "".
-type Inference struct{ Hosts, Cluster, Routes string }
+// Inference names the files of a pair that no setting or reference confirms, as the project's settings would spell them. Answer
+// has the hosts or routes that Asker needs. Cluster is deployed with both, and may equal either.
+type Inference struct{ Answer, Cluster, Asker string }
 
 // Advice names the files, and the settings that would separate them.
 func (files Inference) Advice() string {
-	hosts, routes := []string{files.Hosts}, []string{files.Routes}
-	if files.Cluster != files.Hosts && files.Cluster != files.Routes {
-		hosts, routes = append(hosts, files.Cluster), append(routes, files.Cluster)
+	answering, asking := []string{files.Answer}, []string{files.Asker}
+	if files.Cluster != files.Answer && files.Cluster != files.Asker {
+		answering, asking = append(answering, files.Cluster), append(asking, files.Cluster)
 	}
 
 	excluded := func(file string) string { return globsOf("/" + file) } // without the slash, a bare name matches at any depth
 
 	const format = "%s was paired with %s by name. If one is not deployed, add `exclude: [%s]` or `exclude: [%s]` to .edsctl.yaml. " +
 		"If they are deployed apart, add `environments: {a: {paths: [%s]}, b: {paths: [%s]}}`"
-	return fmt.Sprintf(format, files.Hosts, files.Routes, excluded(files.Hosts), excluded(files.Routes), globsOf(hosts...), globsOf(routes...))
+	return fmt.Sprintf(format, files.Answer, files.Asker, excluded(files.Answer), excluded(files.Asker), globsOf(answering...), globsOf(asking...))
 }
 
 var (

@@ -9,7 +9,7 @@ import (
 
 func TestAdviceMatchesOnlyItsFiles(t *testing.T) {
 	t.Parallel()
-	got := deployment.Inference{Hosts: "web.yaml", Cluster: "web.yaml", Routes: "[prod]/a, b.yaml"}.Advice()
+	got := deployment.Inference{Answer: "web.yaml", Cluster: "web.yaml", Asker: "[prod]/a, b.yaml"}.Advice()
 	for _, want := range []string{"`exclude: [/web.yaml]`", `"/\\[prod\\]/a, b.yaml"`, "{paths: [web.yaml]}"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%s lacks %s", got, want)

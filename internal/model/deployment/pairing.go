@@ -22,14 +22,27 @@ func (d *Deployment) usesOf(r *eds.Resource) []*use {
 		return []*use{aside}
 	}
 
-	cluster := r.Cluster.Message
-	if own := d.Assignment(r.ClusterName()); d.set.byCluster[cluster] == nil && own != nil {
-		cluster = own.Cluster.Message
-	}
-	if u := d.set.byHosts[hostsKey{cluster, d.set.inputs.Identify(r.File)}]; u != nil && r.Kind() == eds.KindAssignment {
+	file := d.set.inputs.Identify(r.File)
+	cluster := d.clusterFor(r, file)
+	if u := d.set.byHosts[hostsKey{cluster, file}]; u != nil && r.Kind() == eds.KindAssignment {
 		return []*use{u}
 	}
 	return d.set.byCluster[cluster]
+}
+
+// clusterFor returns the cluster through which d uses an assignment in a file. The one that the assignment carries can stand for the
+// equal clusters of several proxies, each of which has its own routes.
+func (d *Deployment) clusterFor(r *eds.Resource, file string) proto.Message {
+	carried, own := r.Cluster.Message, d.Assignment(r.ClusterName())
+	switch {
+	case own == nil || own.Cluster.Message == carried:
+		return carried
+	case d.set.byCluster[carried] == nil:
+		return own.Cluster.Message
+	case d.set.byHosts[hostsKey{own.Cluster.Message, file}] != nil && proto.Equal(own.Cluster.Message, carried):
+		return own.Cluster.Message
+	}
+	return carried
 }
 
 // HasRoutesElsewhere reports whether routes may lead to an assignment without being followed to it, because their cluster has other
@@ -106,10 +119,23 @@ func (d *Deployment) InferenceOf(r *eds.Resource, routes proto.Message) (_ Infer
 		}
 	}
 
-	found := Inference{Hosts: spell(r.File), Cluster: spell(cluster), Routes: spell(cmp.Or(reach.File, cluster))}
-	canBeSeparated := found.Hosts != "" && found.Cluster != "" && found.Routes != "" && found.Hosts != found.Routes
+	found := Inference{Answer: spell(r.File), Cluster: spell(cluster), Asker: spell(cmp.Or(reach.File, cluster))}
+	canBeSeparated := found.Answer != "" && found.Cluster != "" && found.Asker != "" && found.Answer != found.Asker
 	isInferred = reach.IsInferred() || reach.Message == nil && uses[0].IsInferred()
 	return found, isInferred && canBeSeparated
+}
+
+// InferenceOfRoutes says whether the listener of a chain was paired with its routes by inference.
+func (d *Deployment) InferenceOfRoutes(c *Chain) (_ Inference, isInferred bool) {
+	i := slices.IndexFunc(d.set.links.Requests, func(r Request) bool { return r.Listener == c.Parts[0] && r.Routes.Message == c.Routes() })
+	if i < 0 {
+		return Inference{}, false
+	}
+
+	request, spell := d.set.links.Requests[i], d.set.inputs.InSettings
+	listener, routes := spell(request.Listener.File), spell(request.Routes.File)
+	canBeSeparated := listener != "" && routes != "" && listener != routes
+	return Inference{Answer: routes, Asker: listener, Cluster: listener}, request.IsInferred() && canBeSeparated
 }
 
 // PartnersOf returns the files with the cluster of an assignment and with its equals, and those with the routes to them. d may be nil.

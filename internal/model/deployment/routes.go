@@ -145,13 +145,20 @@ func (d *Deployment) ChainsOf(rc *routev3.RouteConfiguration) []*Chain {
 	if d == nil {
 		return nil
 	}
-	return d.set.managers()[rc]
+	return d.set.managers().byRoutes[rc]
 }
 
-// ChainsCheckedAt returns those of ChainsOf whose listener is not validated with these routes, because it has others too or its file
-// is not selected. d may be nil.
+// ChainsCheckedAt returns those of ChainsOf that are validated with the routes and not with their listener, because that has other
+// routes too or its file is not selected. d may be nil.
 func (d *Deployment) ChainsCheckedAt(rc *routev3.RouteConfiguration) []*Chain {
 	return grouping.Where(d.ChainsOf(rc), func(c *Chain) bool { return c.isAlternative || d.set.inputs.Unselected[c.Parts[0].File] })
+}
+
+// ChainsCheckedWith returns the chains of a listener, and their versions with other routes whose file is not selected.
+func (d *Deployment) ChainsCheckedWith(l *listenerv3.Listener) []*Chain {
+	own := grouping.Where(d.Chains(), func(c *Chain) bool { return c.Listener == l })
+	others := grouping.Where(d.set.managers().alternatives[l], func(c *Chain) bool { return d.set.inputs.Unselected[c.Parts[1].File] })
+	return append(own, others...)
 }
 
 // ManagersOf returns the connection managers of ChainsOf.
@@ -159,16 +166,19 @@ func (d *Deployment) ManagersOf(rc *routev3.RouteConfiguration) []*hcmv3.HttpCon
 	return grouping.Map(d.ChainsOf(rc), func(c *Chain) *hcmv3.HttpConnectionManager { return c.HTTP })
 }
 
-// managersByRoutes has the chains whose connection managers request each route configuration.
-type managersByRoutes map[*routev3.RouteConfiguration][]*Chain
+// managerIndex has the chains whose connection managers request routes.
+type managerIndex struct {
+	byRoutes     map[*routev3.RouteConfiguration][]*Chain
+	alternatives map[*listenerv3.Listener][]*Chain
+}
 
-func (s *Set) findManagers() managersByRoutes {
-	managers := managersByRoutes{}
+func (s *Set) findManagers() managerIndex {
+	managers := managerIndex{map[*routev3.RouteConfiguration][]*Chain{}, map[*listenerv3.Listener][]*Chain{}}
 	byListener := map[proto.Message][]*Chain{}
 	for _, d := range s.Deployments {
 		for _, c := range d.Chains() {
 			if c.Config != nil && c.HTTP.GetRds() != nil {
-				managers[c.Config] = append(managers[c.Config], c)
+				managers.byRoutes[c.Config] = append(managers.byRoutes[c.Config], c)
 				byListener[c.Listener] = append(byListener[c.Listener], c)
 			}
 		}
@@ -178,7 +188,9 @@ func (s *Set) findManagers() managersByRoutes {
 		routes := request.Routes.Message.(*routev3.RouteConfiguration)
 		for _, c := range byListener[request.Listener.Message] {
 			if c.Config != routes && c.Config.GetName() == routes.GetName() {
-				managers[routes] = append(managers[routes], c.withRoutes(request.Routes.File, routes))
+				other := c.withRoutes(request.Routes.File, routes)
+				managers.byRoutes[routes] = append(managers.byRoutes[routes], other)
+				managers.alternatives[c.Listener] = append(managers.alternatives[c.Listener], other)
 			}
 		}
 	}

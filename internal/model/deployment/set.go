@@ -40,7 +40,7 @@ type Set struct {
 	clusterNames    map[string]bool
 	hasUnreadRoutes map[string]bool // by file; see losesValueOfRoute
 
-	managers func() managersByRoutes
+	managers func() managerIndex
 	lenders  func() lenderIndex // see BorrowRoutes; may be nil
 	kept     func() *Set        // see KeepRoutes; may be nil
 }

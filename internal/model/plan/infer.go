@@ -35,11 +35,18 @@ type pairs struct {
 	replaced map[*item]bool // see deployment.Links
 }
 
+// terms apply to a whole inference. The zero value refuses no pair.
+type terms struct {
+	withDoubts bool
+	lost       losses
+	blindSpots blindSpots
+}
+
 // inference finds the pairs among some items.
 type inference struct {
 	pairs
+	terms
 	items []*item
-	terms terms
 
 	usesOf     map[*item][]use     // by cluster
 	requesters map[*item][]*item   // the listeners of some routes
@@ -99,9 +106,11 @@ func (n *inference) pairHosts() {
 		if service == "" {
 			continue
 		}
-		m := matching{name: service, askers: askers, answers: answers[service], isSettled: hasOwn}
-		for _, p := range m.run(n.terms) {
-			n.usesOf[p.asker] = append(n.usesOf[p.asker], use{p.asker, p.answer, deployment.Evidence{Origin: p.origin}})
+		m := matching{askers: askers, answers: answers[service], isSettled: hasOwn}
+		for _, p := range m.run(n.lost, n.withDoubts) {
+			if !n.blindSpots.ruleOut(p, service) {
+				n.usesOf[p.asker] = append(n.usesOf[p.asker], use{p.asker, p.answer, deployment.Evidence{Origin: p.origin}})
+			}
 		}
 	}
 
@@ -126,12 +135,10 @@ func (n *inference) pairRequests() {
 		}
 	}
 
-	certain := n.terms
-	certain.withDoubts = false
 	answers := byName(grouping.Where(routes, (*item).isServed), ownName)
 	listeners := byName(ofKind(n.items, listenerKind), (*item).requests)
 	for _, name := range slices.Sorted(maps.Keys(listeners)) {
-		m := matching{name: name, answers: answers[name]}
+		m := matching{answers: answers[name]}
 		for _, l := range listeners[name] {
 			if r := own[loaded{l.root, ownedName{l.home, name}}]; r != nil {
 				n.addRequest(pair{l, r, deployment.Reference})
@@ -139,7 +146,7 @@ func (n *inference) pairRequests() {
 				m.askers = append(m.askers, l)
 			}
 		}
-		for _, p := range m.run(certain) {
+		for _, p := range m.run(n.lost, false) {
 			n.addRequest(p)
 		}
 	}
@@ -194,7 +201,8 @@ func (n *inference) pairRoutes(senders, clusters []*item, name string) {
 		return asksForSender && slices.Contains(receivers[sender], nil)
 	}
 	askers := grouping.Where(senders, func(sender *item) bool { return len(receivers[sender]) > 0 })
-	for _, p := range (matching{name, askers, clusters, canReceive, hasRoutes}).run(n.terms) {
+	m := matching{askers: askers, answers: clusters, allows: canReceive, isSettled: hasRoutes}
+	for _, p := range m.run(n.lost, n.withDoubts) {
 		reached[p.asker] = append(reached[p.asker], p)
 	}
 
@@ -228,10 +236,13 @@ func (n *inference) pairRoutesWithHosts(senders, clusters []*item, reached map[*
 		return links
 	}
 	isJoined := func(sender, end *item) bool { return len(linksOf(sender, end)) > 0 }
-	for _, p := range (matching{name: clusters[0].name, askers: senders, answers: grouping.Distinct(ends), allows: isJoined}).run(n.terms) {
+	m := matching{askers: senders, answers: grouping.Distinct(ends), allows: isJoined}
+	for _, p := range m.run(n.lost, n.withDoubts) {
 		for _, l := range linksOf(p.asker, p.answer) {
 			l.evidence.Origin = max(l.evidence.Origin, p.origin)
-			n.links = append(n.links, l)
+			if l.hosts == nil || !n.blindSpots.ruleOut(pair{l.routes, l.hosts, l.evidence.Origin}, l.cluster.name) {
+				n.links = append(n.links, l)
+			}
 		}
 	}
 }

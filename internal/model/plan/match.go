@@ -16,19 +16,11 @@ type pair struct {
 
 // matching is the choice of partners for one name.
 type matching struct {
-	name            string
 	askers, answers []*item
 	// allows, if set, says what the contents of two items permit, wherever they lie.
 	allows func(asker, answer *item) bool
 	// isSettled is true for an item that a reference has given a partner. It seeks no other, but may be chosen.
 	isSettled map[*item]bool
-}
-
-// terms apply to all the matchings of a plan. The zero value refuses no pair.
-type terms struct {
-	withDoubts bool
-	lost       losses
-	blindSpots blindSpots
 }
 
 // identity is equal for the askers that are versions of each other. The routes of all bootstraps count as one.
@@ -46,12 +38,12 @@ func identityOf(i *item) identity {
 
 // run pairs the nearest first and ties together, and skips a pair if either end has a nearer partner of the same identity. An item
 // that is left without a partner takes the nearest. If asked, it adds the skipped pairs that are the nearest for one of their ends.
-func (m matching) run(t terms) []pair {
+func (m matching) run(lost losses, withDoubts bool) []pair {
 	if len(m.askers) == 0 || len(m.answers) == 0 {
 		return nil
 	}
 
-	c := &chosen{matching: m, terms: t, has: map[[2]*item]bool{}, isPaired: map[*item]bool{}}
+	c := &chosen{matching: m, lost: lost, has: map[[2]*item]bool{}, isPaired: map[*item]bool{}}
 	if len(m.askers) == 1 && len(m.answers) == 1 { // as for most names
 		c.addOnlyPair()
 		return c.pairs
@@ -67,7 +59,7 @@ func (m matching) run(t terms) []pair {
 	c.addNearestAnswers(lonelyAskers, answers, deployment.LastResort)
 	c.addNearestAskers(lonelyAnswers, m.askers, deployment.LastResort)
 
-	if t.withDoubts {
+	if withDoubts {
 		c.addNearestAnswers(grouping.Where(m.askers, func(i *item) bool { return !m.isSettled[i] }), answers, deployment.Doubtful)
 		for _, rivals := range versions {
 			c.addNearestAskers(m.answers, rivals, deployment.Doubtful)
@@ -83,20 +75,15 @@ func (m matching) run(t terms) []pair {
 // chosen has the pairs of a matching so far.
 type chosen struct {
 	matching
-	terms
+	lost     losses
 	pairs    []pair
 	has      map[[2]*item]bool
 	isPaired map[*item]bool
 }
 
 func (c *chosen) add(p pair) {
-	ends := [2]*item{p.asker, p.answer}
-	if c.has[ends] {
-		return
-	}
-
-	c.has[ends], c.isPaired[p.asker], c.isPaired[p.answer] = true, true, true
-	if p.origin != deployment.LastResort || !c.blindSpots.mayHaveNearer(p.asker, p.answer, c.name) {
+	if ends := [2]*item{p.asker, p.answer}; !c.has[ends] {
+		c.has[ends], c.isPaired[p.asker], c.isPaired[p.answer] = true, true, true
 		c.pairs = append(c.pairs, p)
 	}
 }

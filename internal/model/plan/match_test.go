@@ -82,7 +82,7 @@ func TestMatchingFollowsTheRule(t *testing.T) {
 		m := matching{askers: randomItems(r, clusterKind), answers: randomItems(r, hostsKind)}
 
 		got := map[string]deployment.Origin{}
-		for _, p := range m.run(terms{}) {
+		for _, p := range m.run(nil, false) {
 			got[describe(p)] = p.origin
 		}
 		if diff := cmp.Diff(compareAll(m.askers, m.answers), got); diff != "" {

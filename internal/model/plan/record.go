@@ -111,7 +111,9 @@ func (past *history) findLosses(r *Record, successors map[*item]*item) {
 		}
 	}
 	for _, request := range r.requests {
-		add(request.listener, request.routes, request.Origin)
+		if request.Origin == deployment.Nearest || request.Origin == deployment.Declared { // a missing file has a finding of its own
+			add(request.listener, request.routes, request.Origin)
+		}
 	}
 	for _, l := range r.links {
 		if l.evidence.Origin < deployment.LastResort {
@@ -120,7 +122,5 @@ func (past *history) findLosses(r *Record, successors map[*item]*item) {
 	}
 }
 
-// areHiddenBy reports whether either of two items has lost its partners, and the other is no successor but another environment's.
-func (lost losses) areHiddenBy(a, b *item) bool {
-	return lost[wantOf(a, b)] && !b.isNew || lost[wantOf(b, a)] && !a.isNew
-}
+// areHiddenBy reports whether either of two items has lost its partners, so that the other must be another environment's.
+func (lost losses) areHiddenBy(a, b *item) bool { return lost[wantOf(a, b)] || lost[wantOf(b, a)] }

@@ -34,7 +34,7 @@ func (e *Effect) repeats(other Effect) bool {
 		return false
 	}
 	shown := func(t *diff.Traffic) []any {
-		return []any{t.Client, t.NewVerdict, t.Policy, t.Dropped, t.Unavailable, t.Priorities, t.Localities, t.Endpoints}
+		return []any{t.Client, t.NewVerdict, t.Policy, t.Unit, t.Dropped, t.Unavailable, t.Priorities, t.Localities, t.Endpoints, t.Others, t.KeysMoved}
 	}
 	return reflect.DeepEqual(grouping.Map(e.Modes(), shown), grouping.Map(other.Modes(), shown))
 }

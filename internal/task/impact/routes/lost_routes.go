@@ -33,7 +33,10 @@ func (c *Comparer) fallsToOtherRoutes(was, now *chain) bool {
 	}
 
 	name, oldFile, newFile := was.config.GetName(), c.Old.PairedName(was.routes.File), c.New.PairedName(now.routes.File)
-	return oldFile != newFile && !hasRouteConfig(c.New, oldFile, name) && hasRouteConfig(c.Old, newFile, name)
+	if oldFile == newFile || hasRouteConfig(c.New, oldFile, name) || !hasRouteConfig(c.Old, newFile, name) {
+		return false
+	}
+	return countRouteConfigs(c.New, name) < countRouteConfigs(c.Old, name)
 }
 
 // keepsAsking reports whether a filter chain had its routes by RDS, and still asks for them on a side that would show them.
