@@ -9,7 +9,7 @@ import (
 
 // Deployment is the configuration of one proxy, as far as the input has it. It is safe for concurrent use.
 type Deployment struct {
-	File      string         // the bootstrap's file, or else the first file
+	File      string         // the bootstrap's file, or else the first one, apart from those of RequestedRouteConfigs
 	Bootstrap *eds.Bootstrap // nil if the input has none
 
 	set        *Set
@@ -24,6 +24,7 @@ type Deployment struct {
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
 	cdsResponses       int
 	hasServedListeners bool
+	hasOnlyRequested   bool // so far, while it is being linked
 
 	// reached has the clusters that its routes were paired with. One is nil if several are equally likely.
 	reached map[string]*eds.Resource

@@ -64,10 +64,14 @@ type Home struct {
 	IsRequested bool
 }
 
-// Supply says whether an environment lists an assignment for a cluster.
+// Need is what an environment must list: the assignment of an EDS cluster that it routes to, or the routes that a listener requests.
+// One of the names is set.
+type Need struct{ Cluster, Routes string }
+
+// Supply says whether an environment meets a Need.
 type Supply struct {
 	Environment string
-	HasHosts    bool
+	IsMet       bool
 }
 
 // Links says which resources are deployed together. A cluster without a Use keeps the hosts that it was loaded with, and gets the
@@ -83,8 +87,8 @@ type Links struct {
 	HasServedListeners map[*eds.Bootstrap]bool
 	// Replaced has the messages that every environment which lists them replaces.
 	Replaced map[proto.Message]bool
-	// Supplies has, for the name of an EDS cluster, each environment that routes to it.
-	Supplies map[string][]Supply
+	// Supplies has the environments with each need.
+	Supplies map[Need][]Supply
 }
 
 // Inputs describes the linked files, by their names. The zero value suits files that are all reported.

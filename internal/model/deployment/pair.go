@@ -216,7 +216,7 @@ func (d *Deployment) HasHosts(cluster *eds.Resource) bool {
 
 // WaitsForHosts reports whether a cluster has no assignment of its own, or none in an environment that routes to it.
 func (s *Set) WaitsForHosts(cluster *eds.Resource) bool {
-	return !s.hasOwnHosts(cluster) || slices.ContainsFunc(s.links.Supplies[cluster.ClusterName()], func(in Supply) bool { return !in.HasHosts })
+	return !s.hasOwnHosts(cluster) || slices.ContainsFunc(s.links.Supplies[Need{Cluster: cluster.ClusterName()}], func(in Supply) bool { return !in.IsMet })
 }
 
 // hasOwnHosts reports whether a cluster has an assignment that is more than its last resort.

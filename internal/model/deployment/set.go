@@ -243,8 +243,12 @@ func (s *Set) deployment(m proto.Message, b *eds.Bootstrap, file string) *Deploy
 	if _, isKnown := s.byFile[file]; !isKnown {
 		s.byFile[file] = g
 	}
-	if s.groups[g] != nil {
-		return s.groups[g]
+	isRequested := s.links.Homes[m].IsRequested
+	if d := s.groups[g]; d != nil {
+		if d.hasOnlyRequested && !isRequested {
+			d.File, d.hasOnlyRequested = file, false
+		}
+		return d
 	}
 
 	d := &Deployment{
@@ -254,6 +258,7 @@ func (s *Set) deployment(m proto.Message, b *eds.Bootstrap, file string) *Deploy
 	if g.Bootstrap != nil {
 		d.File = g.Bootstrap.File
 	}
+	d.hasOnlyRequested = isRequested && g.Bootstrap == nil
 	s.groups[g] = d
 	s.Deployments = append(s.Deployments, d)
 	return d

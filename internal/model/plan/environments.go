@@ -45,7 +45,7 @@ func environmentsOf(items []*item) []environment {
 }
 
 func (x *index) pairEnvironments() pairs {
-	all := pairs{replaced: map[*item]bool{}}
+	all := pairs{replaced: map[*item]bool{}, supplies: map[deployment.Need][]deployment.Supply{}}
 	for _, e := range x.environments {
 		for _, m := range e.members {
 			all.replaced[m.item] = true
@@ -56,7 +56,9 @@ func (x *index) pairEnvironments() pairs {
 		for _, i := range e.deployed {
 			delete(all.replaced, i.original)
 		}
-		all.addDeclared(infer(e.deployed, terms{}), e.name)
+		own := infer(e.deployed, terms{})
+		all.addDeclared(own, e.name)
+		all.addSupplies(own, e)
 	}
 	return all
 }
@@ -133,6 +135,26 @@ func (all *pairs) addDeclared(own pairs, environment string) {
 	}
 	for _, l := range own.links {
 		all.links = append(all.links, link{l.routes.original, original(l.use), declared})
+	}
+}
+
+// addSupplies records what the listeners and the routed clusters of an environment need, and whether they get it.
+func (all *pairs) addSupplies(own pairs, e environment) {
+	add := func(need deployment.Need, isMet bool) {
+		all.supplies[need] = append(all.supplies[need], deployment.Supply{Environment: e.name, IsMet: isMet})
+	}
+
+	for _, l := range own.links {
+		if l.cluster.service != "" {
+			add(deployment.Need{Cluster: l.cluster.name}, l.hosts != nil)
+		}
+	}
+
+	isMet := grouping.Set(own.requests, func(r request) want { return wantOf(r.listener, r.routes) })
+	for _, l := range ofKind(e.deployed, listenerKind) {
+		for _, name := range l.requests() {
+			add(deployment.Need{Routes: name}, isMet[want{l, identity{routesKind, name}}])
+		}
 	}
 }
 

@@ -12,15 +12,9 @@ import (
 // This file turns pairs of items into the links that package deployment applies.
 
 func (all pairs) export() deployment.Links {
-	links := deployment.Links{Uses: exportUses(all.uses, all.links), Replaced: map[proto.Message]bool{}, Supplies: map[string][]deployment.Supply{}}
+	links := deployment.Links{Uses: exportUses(all.uses, all.links), Replaced: map[proto.Message]bool{}, Supplies: all.supplies}
 	for i := range all.replaced {
 		links.Replaced[i.message] = true
-	}
-	for _, l := range all.links {
-		if l.cluster.service != "" && l.evidence.Environment != "" {
-			supply := deployment.Supply{Environment: l.evidence.Environment, HasHosts: l.hosts != nil}
-			links.Supplies[l.cluster.name] = append(links.Supplies[l.cluster.name], supply)
-		}
 	}
 	for _, r := range all.preferredRequests() {
 		links.Requests = append(links.Requests, deployment.Request{Listener: r.listener.part(), Routes: r.routes.part(), Evidence: r.Evidence})

@@ -32,7 +32,10 @@ type pairs struct {
 	uses     []use
 	requests []request
 	links    []link
-	replaced map[*item]bool // see deployment.Links
+
+	// These are as in deployment.Links.
+	replaced map[*item]bool
+	supplies map[deployment.Need][]deployment.Supply
 }
 
 // terms apply to a whole inference. The zero value refuses no pair.

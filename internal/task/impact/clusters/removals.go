@@ -31,7 +31,7 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
 	}
 
-	starved := c.environmentsLeftWithout(removed)
+	starved := c.EnvironmentsLeftWithout(deployment.Need{Cluster: removed.ClusterName()})
 	switch name := side.ClusterOf(removed).GetName(); {
 	case len(starved) > 0:
 		message := result.TheSubject + " is removed, but it is still in use in " + phrase.List(starved, phrase.Few)

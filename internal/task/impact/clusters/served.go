@@ -3,7 +3,6 @@ package clusters
 import (
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
@@ -67,23 +66,6 @@ func (c *Comparer) keepsOtherHosts(removed *eds.Resource) bool {
 		isOther := u.Old != nil && u.Old.File != removed.File && u.Old.Cluster != nil && u.Old.Cluster.Message == removed.Cluster.Message
 		return isOther && u.New != nil && u.New.Cluster != nil && !u.New.Cluster.FromFlag
 	})
-}
-
-// environmentsLeftWithout returns those that route to the cluster of a removed assignment, and have lost their last one for it.
-func (c *Comparer) environmentsLeftWithout(removed *eds.Resource) []string {
-	environments := func(s *side.Index, hasHosts bool) (names []string) {
-		for _, d := range s.Deployments {
-			for _, supply := range d.SuppliesOf(removed.ClusterName()) {
-				if supply.HasHosts == hasHosts {
-					names = append(names, supply.Environment)
-				}
-			}
-		}
-		return grouping.Distinct(names)
-	}
-
-	supplied := environments(c.Old, true)
-	return grouping.Where(environments(c.New, false), func(name string) bool { return slices.Contains(supplied, name) })
 }
 
 // isStillInItsFile reports whether the new side has an assignment that a cluster no longer gets. If that cluster still asks for it,

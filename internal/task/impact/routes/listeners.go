@@ -245,12 +245,13 @@ func (c *Comparer) removeListener(l *listener, isReason bool) {
 		change.Kind, change.Old = diff.RouteRemoved, what
 	}
 	r := result.New(l.name, l.at.File, "", c.Located(change, l.at, side.Place{}))
-	if isReason && !c.Unlinked.LedTo(l.at.File, r.Changes[0].Line) {
-		reason := result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], what+" "+result.TheSubject+" is removed")
-		if l.message == nil {
-			reason = reason.ForReview("no listener outside the input uses it")
-		}
+	reason := result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], what+" "+result.TheSubject+" is removed")
+	switch {
+	case !isReason || c.Unlinked.LedTo(l.at.File, r.Changes[0].Line):
+	case l.message != nil:
 		r.AddReason(reason)
+	case !c.failForEnvironments(r):
+		r.AddReason(reason.ForReview("no listener outside the input uses it"))
 	}
 	c.Add(r)
 }

@@ -9,7 +9,9 @@ import (
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
@@ -103,13 +105,27 @@ func (c *Comparer) reportLostRoutes(was, now *chain) {
 		return
 	}
 
-	if now.config == nil {
-		r.Fail(result.ReasonRemoved, r.Changes[0], "route configuration %s is removed, but it is still in use", result.TheSubject)
-	} else {
+	switch {
+	case now.config == nil:
+		r.Fail(result.ReasonRemoved, r.Changes[0], stillInUse, result.TheSubject)
+	case c.failForEnvironments(r):
+	default:
 		message := "route configuration " + result.TheSubject + " is removed, and its listener keeps the one in " + now.routes.File +
 			", which may be another environment's"
 		reason := result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message)
 		r.AddReason(reason.ForReview("no proxy gets the removed version, or declare the environments"))
 	}
 	c.Add(r)
+}
+
+const stillInUse = "route configuration %s is removed, but it is still in use"
+
+// failForEnvironments fails the removal of a route configuration if a declared environment is left without it, and reports whether
+// it did.
+func (c *Comparer) failForEnvironments(removal *result.Result) bool {
+	starved := c.EnvironmentsLeftWithout(deployment.Need{Routes: removal.Name})
+	if len(starved) > 0 {
+		removal.Fail(result.ReasonRemoved, removal.Changes[0], stillInUse+" in %s", result.TheSubject, phrase.List(starved, phrase.Few))
+	}
+	return len(starved) > 0
 }
