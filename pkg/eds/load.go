@@ -47,7 +47,7 @@ type Options struct {
 	// ShareMetadata saves memory by letting endpoints with equal metadata point to one message, which must not be modified.
 	ShareMetadata bool
 	// Shared, if set, saves parsing a text and decoding its assignments if a loader has met an equal text before. The two then have
-	// the same endpoints, which must not be modified.
+	// the same endpoints, which must not be modified. With ShareMetadata, so do the versions of one assignment, as far as they agree.
 	Shared *document.Shared
 	// ReadFile reads an EDS file that a bootstrap names and returns the name to show for it; nil: none is followed.
 	// With fs.ErrNotExist the name is the path, unless that was mapped to another place.

@@ -66,3 +66,28 @@ func TestLoadersShareOnlyWhatIsEqual(t *testing.T) {
 		})
 	}
 }
+
+func TestVersionsShareTheirEqualEndpoints(t *testing.T) {
+	t.Parallel()
+	load := func(shared *document.Shared, hosts ...string) *Resource {
+		text := "cluster_name: a\nendpoints:\n- lb_endpoints:\n"
+		for _, host := range hosts {
+			text += "  - endpoint: {hostname: " + host + "}\n"
+		}
+		return NewLoader(Options{Shared: shared, ShareMetadata: true}).Load("a.yaml", []byte(text), true).Resources[0]
+	}
+	shared := document.NewShared()
+	hosts := []string{"two", "two", "four", "three", "one"}
+	first, second := load(shared, "one", "two", "three"), load(shared, hosts...)
+
+	if want := load(nil, hosts...).Assignment; !proto.Equal(second.Assignment, want) {
+		t.Fatalf("got %v, want %v", second.Assignment, want)
+	}
+	was, now := first.Assignment.GetEndpoints()[0].GetLbEndpoints(), second.Assignment.GetEndpoints()[0].GetLbEndpoints()
+	if now[0] != was[1] || now[3] != was[2] {
+		t.Error("an equal endpoint was decoded again")
+	}
+	if now[0] == now[1] {
+		t.Error("two places have one message")
+	}
+}

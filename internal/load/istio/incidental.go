@@ -8,6 +8,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -42,8 +43,9 @@ func (s *Sidecar) RemoveIncidental(f *eds.File) {
 		if r.Cluster != nil {
 			r.Cluster.Message.Metadata = without("config", r.Cluster.Message.GetMetadata())
 		}
-		for _, group := range r.Assignment.GetEndpoints() {
-			for _, e := range group.GetLbEndpoints() {
+		for g, group := range r.Assignment.GetEndpoints() {
+			for i := range group.GetLbEndpoints() {
+				e := shallow.Endpoint(r.Assignment, g, i)   // versions share equal endpoints
 				e.Metadata = proto.CloneOf(e.GetMetadata()) // endpoints share equal metadata
 
 				address, _ := netip.ParseAddr(e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress()) // a name is not assumed

@@ -143,13 +143,20 @@ func (d *Decoder) decode(n document.Node, m proto.Message, more ...document.Node
 		}
 	}
 	// Everything on the wire was made for this descriptor; only a string that is not UTF-8 could be refused.
-	unmarshal := proto.Unmarshal
-	if d.ShareMetadata {
-		unmarshal = unmarshalShared
-	}
-	if err := unmarshal(d.out, m); err != nil {
+	if err := d.unmarshal(n, m); err != nil {
 		d.hardProblem(diag.Problem{Rule: "value-type", Span: n.Span(), Message: ErrorText(err)})
 	}
+}
+
+func (d *Decoder) unmarshal(n document.Node, m proto.Message) error {
+	cla, isAssignment := m.(*endpointv3.ClusterLoadAssignment)
+	switch {
+	case !isAssignment || !d.ShareMetadata:
+		return proto.Unmarshal(d.out, m)
+	case d.mayShare(n) && len(d.Problems) == 0:
+		return unmarshalVersion(n, d.out, cla)
+	}
+	return unmarshalWith(d.out, cla, sharedMetadata{}.unmarshalEndpoint)
 }
 
 // wireBuffer returns room for the wire form of an assignment, which takes under half of its text. A large buffer that

@@ -10,28 +10,25 @@ import (
 // maxSharedMetadata bounds the lookup table when every endpoint has metadata of its own.
 const maxSharedMetadata = 1 << 16
 
-// unmarshalShared is proto.Unmarshal for the decoder's output, except that the endpoints of an assignment share equal
-// metadata. Decoded metadata is about twice the size of the rest of an endpoint, and usually has few distinct values.
-func unmarshalShared(b []byte, m proto.Message) error {
-	assignment, ok := m.(*endpointv3.ClusterLoadAssignment)
-	if !ok {
-		return proto.Unmarshal(b, m)
-	}
-	const endpoints, lbEndpoints = 2, 2 // field numbers
-	shared := sharedMetadata{}
-	assignment.Reset()
-	return mergeExcept(b, assignment, endpoints, func(b []byte) error {
+// endpointsField is the number of an assignment's endpoints, and of their lb_endpoints.
+const endpointsField = 2
+
+// unmarshalWith is proto.Unmarshal for the decoder's output, except that it gets each endpoint from a function.
+func unmarshalWith(b []byte, cla *endpointv3.ClusterLoadAssignment, endpointOf func([]byte) (*endpointv3.LbEndpoint, error)) error {
+	cla.Reset()
+	return mergeExcept(b, cla, endpointsField, func(b []byte) error {
 		group := &endpointv3.LocalityLbEndpoints{}
-		assignment.Endpoints = append(assignment.Endpoints, group)
-		return mergeExcept(b, group, lbEndpoints, func(b []byte) error {
-			endpoint := &endpointv3.LbEndpoint{}
+		cla.Endpoints = append(cla.Endpoints, group)
+		return mergeExcept(b, group, endpointsField, func(b []byte) error {
+			endpoint, err := endpointOf(b)
 			group.LbEndpoints = append(group.LbEndpoints, endpoint)
-			return shared.unmarshalEndpoint(b, endpoint)
+			return err
 		})
 	})
 }
 
-// sharedMetadata holds the metadata of endpoints by its wire form.
+// sharedMetadata holds the metadata of endpoints by its wire form. Decoded metadata is about twice the size of the rest of an
+// endpoint, and usually has few distinct values.
 type sharedMetadata map[string]*corev3.Metadata
 
 func (s sharedMetadata) unmarshal(b []byte) (*corev3.Metadata, error) {
@@ -48,9 +45,10 @@ func (s sharedMetadata) unmarshal(b []byte) (*corev3.Metadata, error) {
 	return metadata, nil
 }
 
-func (s sharedMetadata) unmarshalEndpoint(b []byte, endpoint *endpointv3.LbEndpoint) error {
+func (s sharedMetadata) unmarshalEndpoint(b []byte) (*endpointv3.LbEndpoint, error) {
 	const metadata = 3 // field number
-	return mergeExcept(b, endpoint, metadata, func(b []byte) (err error) {
+	endpoint := &endpointv3.LbEndpoint{}
+	return endpoint, mergeExcept(b, endpoint, metadata, func(b []byte) (err error) {
 		if endpoint.Metadata != nil { // the field occurs twice
 			endpoint.Metadata = proto.CloneOf(endpoint.Metadata)
 			return mergeWire(b, endpoint.Metadata)

@@ -24,7 +24,7 @@ func TestUnmarshalShared(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := &endpointv3.ClusterLoadAssignment{}
-	if err := unmarshalShared(wire, got); err != nil || !proto.Equal(got, want) {
+	if err := unmarshalWith(wire, got, sharedMetadata{}.unmarshalEndpoint); err != nil || !proto.Equal(got, want) {
 		t.Fatalf("got %v, %v; want %v", got, err, want)
 	}
 	if e := got.GetEndpoints()[0].GetLbEndpoints(); e[0].GetMetadata() != e[2].GetMetadata() {

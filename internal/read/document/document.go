@@ -136,6 +136,7 @@ type Document struct {
 	margins    map[uint32]int    // of block scalars: the column that indentation is measured from
 	leniences  []Lenience
 	results    *sync.Map // see Once; nil unless the document comes from a Shared
+	shared     *Shared
 }
 
 // Source is the text that the offsets of the document's nodes count in: the file, as UTF-8 (a file in UTF-16 or

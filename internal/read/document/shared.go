@@ -11,8 +11,9 @@ import (
 // Shared parses equal texts only once. It goes by their content, so a result cannot be out of date. It is safe for concurrent
 // use, and a nil one shares nothing.
 type Shared struct {
-	seed   maphash.Seed
-	parses sync.Map // a func() parsed for each textKey
+	seed    maphash.Seed
+	parses  sync.Map // a func() parsed for each textKey
+	results sync.Map // see OnceInAll
 }
 
 // NewShared returns a Shared that keeps every text it is given.
@@ -55,7 +56,7 @@ func (s *Shared) parse(src []byte, format Format, lim Limits, parse func() ([]*D
 			return parsed{}
 		}
 		for _, d := range docs {
-			d.results = &sync.Map{}
+			d.results, d.shared = &sync.Map{}, s
 		}
 		return parsed{src, docs}
 	})
@@ -91,6 +92,11 @@ func Once[K comparable, V any](n Node, key K, compute func() V) V {
 		key   K
 	}
 	return once(n.d.results, nodeKey{n.i, key}, compute)
+}
+
+// OnceInAll is Once for a key that stands for the same thing in all texts.
+func OnceInAll[K comparable, V any](n Node, key K, compute func() V) V {
+	return once(&n.d.shared.results, key, compute)
 }
 
 // once returns the result of the first call for a key, and waits for it if necessary.
