@@ -136,6 +136,10 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 // isMissedByWalk reports whether a finding is about an outage that following the routes has not shown. The walk links each route with
 // one cluster and one assignment, whereas validate also knows what overlays combine.
 func (d *diagnosis) isMissedByWalk(f *diag.Finding) bool {
+	if plays(f.Rule, ofTarget) && f.Path.String() == "virtual_hosts" {
+		return d.Client == diag.GRPC && d.asksAboutFiles()
+	}
+
 	key := resourceKey{f.File, f.Resource}
 	if !d.trustsOutage(key) || !f.FailsRequests || !plays(f.Rule, foundByWalk) {
 		return false
@@ -151,9 +155,10 @@ func (d *diagnosis) isMissedByWalk(f *diag.Finding) bool {
 
 // trustsOutage reports whether validate has found an outage in a resource, and the question is about all that the files would do.
 func (d *diagnosis) trustsOutage(key resourceKey) bool {
-	asksAboutFiles := len(d.proxies) == 0 && !d.narrowed()
-	return asksAboutFiles && d.findings.hasOutage[key] && !d.findings.rejected[key]
+	return d.asksAboutFiles() && d.findings.hasOutage[key] && !d.findings.rejected[key]
 }
+
+func (d *diagnosis) asksAboutFiles() bool { return len(d.proxies) == 0 && !d.narrowed() }
 
 // asksAboutSetting reports whether a finding about a setting that a running proxy has accepted matters to the question.
 func (d *diagnosis) asksAboutSetting(f *diag.Finding) bool {

@@ -30,6 +30,7 @@ const (
 	lacksNode                          // the command line of Envoy may supply it
 	coversSeveral                      // it reports unrelated mistakes, and the fix in its explanation suits only some
 	ofConfigSource                     // it is about the way to a control plane
+	ofTarget                           // it is reported at the routes if these are not followed from their API listener
 )
 
 const ruleRouterMissing = "router-missing"
@@ -47,8 +48,8 @@ var ruleRoles = map[string]role{
 	"no-usable-endpoint":    simulated,
 	"panic-ignores-health":  simulated,
 	"eds-no-endpoints":      simulated,
-	"grpc-target-unmatched": simulated,
-	"grpc-no-usable-route":  simulated,
+	"grpc-target-unmatched": simulated | ofTarget,
+	"grpc-no-usable-route":  simulated | ofTarget,
 	"keepalive-too-large":   simulated,
 	"stale-after-removes":   simulated,
 
