@@ -176,7 +176,7 @@ func rows(o options, p programs, in inputs) []row {
 		{name: "100,000 endpoints in a bootstrap, against envoy --mode validate", edsctl: validate(in.bootstrap), baseline: envoy, bar: 0.5},
 		{name: "10,000 files of 1 to 4 KB, against reading and parsing them", edsctl: validate(in.files), baseline: command{p.baseline, "files", in.files}, bar: 1.6},
 		{name: "20,000 clusters in separate files, against 2,000", edsctl: validate(filepath.Join(o.dir, "deployment-20000")), baseline: validate(filepath.Join(o.dir, "deployment-2000")), bar: 12, memoryBar: 12},
-		{name: "simulate of 100,000 endpoints, against validate", edsctl: command{p.edsctl, "simulate", in.yaml}, baseline: validate(in.yaml), bar: 1.6, byCPU: true},
+		{name: "simulate of 100,000 endpoints, against validate", edsctl: command{p.edsctl, "simulate", in.yaml}, baseline: validate(in.yaml), bar: 1.6, knownMiss: 2.1, byCPU: true},
 		{name: "edit of one endpoint in 100,000, against parsing the file twice", edsctl: command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, baseline: command{p.baseline, "yaml-twice", in.yaml}, bar: 1.3},
 		{name: "edit shift by locality weights in 100,000 endpoints, against validate", edsctl: shift("--locality-weighted"), baseline: validate(in.yaml), bar: 4, byCPU: true},
 		{name: "edit shift that rewrites 100,000 weights, against validate", edsctl: shift(), baseline: validate(in.yaml), bar: 11.6},

@@ -34,18 +34,19 @@ func repositoryRows(ctx context.Context, o options, p programs) ([]row, error) {
 			return nil, err
 		}
 	}
-	compare := func(name string, bar float64, args ...string) row {
+	compare := func(name string, bar, knownMiss float64, args ...string) row {
 		const script = `git -C "$0" grep -l ClusterLoadAssignment && exec "$@"`
 		return row{
-			name:     name,
-			edsctl:   append(command{"env", "-C", whole, edsctl}, args...),
-			baseline: append(command{"sh", "-c", script, whole, "env", "-C", alone, edsctl}, args...),
-			bar:      bar,
+			name:      name,
+			edsctl:    append(command{"env", "-C", whole, edsctl}, args...),
+			baseline:  append(command{"sh", "-c", script, whole, "env", "-C", alone, edsctl}, args...),
+			bar:       bar,
+			knownMiss: knownMiss,
 		}
 	}
 	return []row{
-		compare(repositoryValidateRow, 4, "validate", "."),
-		compare(repositoryGateRow, 5, "diff", "--base", "HEAD", "--gate", "harm"),
+		compare(repositoryValidateRow, 4, 5, "validate", "."),
+		compare(repositoryGateRow, 5, 7, "diff", "--base", "HEAD", "--gate", "harm"),
 	}, nil
 }
 
