@@ -3,10 +3,8 @@ package rewrite
 import (
 	"cmp"
 	"errors"
-	"reflect"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/lb"
@@ -20,24 +18,8 @@ import (
 // Settings returns the options with which an assignment is simulated.
 type Settings func(*workspace.Assignment) *simulate.Options
 
-// Effect is what an edit does to the traffic of one assignment, for one client and cluster.
-type Effect struct {
-	Assignment string
-	Cluster    string // empty if it is unknown or has the assignment's name
-	Subset     string // set for the requests of routes that select one
-	diff.Traffic
-}
-
-// repeats reports whether two effects have the same table, as they do for namesake clusters that differ only in other settings.
-func (e *Effect) repeats(other Effect) bool {
-	if e.Assignment != other.Assignment || e.Cluster != other.Cluster || e.Subset != other.Subset {
-		return false
-	}
-	shown := func(t *diff.Traffic) []any {
-		return []any{t.Client, t.NewVerdict, t.Policy, t.Unit, t.Dropped, t.Unavailable, t.Priorities, t.Localities, t.Endpoints, t.Others, t.KeysMoved}
-	}
-	return reflect.DeepEqual(grouping.Map(e.Modes(), shown), grouping.Map(other.Modes(), shown))
-}
+// Effect is what an edit does to the traffic of one assignment.
+type Effect = diff.EditEffect
 
 // addEffects adds to a report how a new version of the file moves the traffic, and a warning for each kind of harm. It returns
 // the first outage.
@@ -56,13 +38,7 @@ func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outag
 			r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
 		}
 		r.Notes = append(r.Notes, j.sessionNotes()...)
-		for _, effect := range j.effects {
-			if i := slices.IndexFunc(r.Effects, effect.repeats); i >= 0 {
-				r.Effects[i].AddNotes(effect.Notes...)
-			} else {
-				r.Effects = append(r.Effects, effect)
-			}
-		}
+		r.Effects = diff.MergeEffects(r.Effects, j.effects)
 		for _, n := range slices.Concat(summarize(j.concerns), j.hostWarnings(), j.reloadWarnings()) {
 			r.Remarks = withRemark(r.Remarks, Warning(n.About(p.was.Name)))
 		}

@@ -13,14 +13,14 @@ import (
 // sessionNotes names the filters that pin sessions, if the edit takes a host out of service without removing it.
 func (j *judgement) sessionNotes() diag.Notes {
 	hasWarning := slices.ContainsFunc(j.doubts, func(d hostload.Doubt) bool { return d.Kind == hostload.LostSessions })
-	if hasWarning || j.now.Cluster == nil || !slices.ContainsFunc(j.effects, Effect.idlesHost) {
+	if hasWarning || j.now.Cluster == nil || !slices.ContainsFunc(j.effects, idlesHost) {
 		return nil
 	}
 	return route.FrontOf(j.now.Cluster.Message.GetName(), diag.Envoy, j.settings(j.was)).FilterNotes(fieldclass.Pins)
 }
 
 // idlesHost reports whether one of Envoy's hosts starts to drain, or stays listed and loses its whole share.
-func (e Effect) idlesHost() bool {
+func idlesHost(e Effect) bool {
 	if e.Client != diag.Envoy.String() {
 		return false
 	}

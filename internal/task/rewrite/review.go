@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -151,18 +152,8 @@ func countWarnings(r *validate.Report) counts {
 	return c
 }
 
-// filter returns a finding once, although each cluster that uses its assignment has it.
 func filter(r *validate.Report, keep func(diag.Finding) bool) []diag.Finding {
-	type identity struct {
-		file, rule, path, message string
-		span                      diag.Span
-		severity                  diag.Severity
-	}
-	copies := grouping.By(grouping.Where(r.Findings, keep), func(x diag.Finding) identity {
-		return identity{x.File, x.Rule, x.Path.String(), x.Message, x.Span, x.Severity}
-	})
-
-	kept := grouping.Map(copies, func(equal []diag.Finding) diag.Finding { return equal[0] })
+	kept := baseline.Distinct(grouping.Where(r.Findings, keep))
 	validate.Sort(kept)
 	return kept
 }

@@ -1,13 +1,7 @@
 package routes
 
 import (
-	"bytes"
 	"slices"
-
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
-	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
@@ -22,9 +16,7 @@ func (c *Comparer) losesRoutes(was, now *chain) bool {
 	if !c.keepsAsking(was, now) || now.config != nil || c.losesPathTo(was) {
 		return false
 	}
-
-	name := was.config.GetName()
-	return countRouteConfigs(c.New, name) < countRouteConfigs(c.Old, name)
+	return c.New.CountRouteConfigs(was.config.GetName()) < c.Old.CountRouteConfigs(was.config.GetName())
 }
 
 // fallsToOtherRoutes reports whether the routes of a filter chain are removed, and it is left with a namesake that was there before.
@@ -35,10 +27,10 @@ func (c *Comparer) fallsToOtherRoutes(was, now *chain) bool {
 	}
 
 	name, oldFile, newFile := was.config.GetName(), c.Old.PairedName(was.routes.File), c.New.PairedName(now.routes.File)
-	if oldFile == newFile || hasRouteConfig(c.New, oldFile, name) || !hasRouteConfig(c.Old, newFile, name) {
+	if oldFile == newFile || c.New.HasRouteConfig(oldFile, name) || !c.Old.HasRouteConfig(newFile, name) {
 		return false
 	}
-	return countRouteConfigs(c.New, name) < countRouteConfigs(c.Old, name)
+	return c.New.CountRouteConfigs(name) < c.Old.CountRouteConfigs(name)
 }
 
 // keepsAsking reports whether a filter chain had its routes by RDS, and still asks for them on a side that would show them.
@@ -46,24 +38,7 @@ func (c *Comparer) keepsAsking(was, now *chain) bool {
 	if was == nil || now == nil || !c.BothWhole() || c.AssignmentsOnly {
 		return false
 	}
-	return was.config != nil && was.rds != nil && asksAlike(was.rds, now.rds)
-}
-
-func hasRouteConfig(s *side.Index, pairedFile, name string) bool {
-	for message, at := range s.Places {
-		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name && s.PairedName(at.File) == pairedFile {
-			return true
-		}
-	}
-	return false
-}
-
-// asksAlike reports whether two versions of rds ask the same source for the same name, whatever their timeouts.
-func asksAlike(a, b *hcmv3.Rds) bool {
-	sourceOf := func(rds *hcmv3.Rds) *corev3.ConfigSource {
-		return &corev3.ConfigSource{ConfigSourceSpecifier: rds.GetConfigSource().GetConfigSourceSpecifier()}
-	}
-	return a.GetRouteConfigName() == b.GetRouteConfigName() && proto.Equal(sourceOf(a), sourceOf(b))
+	return was.config != nil && was.rds != nil && side.AskAlike(was.rds, now.rds)
 }
 
 // losesPathTo reports whether the path to a chain's routes no longer leads to a file, which has a reason of its own.
@@ -74,21 +49,6 @@ func (c *Comparer) losesPathTo(was *chain) bool {
 	}
 	old := c.Old.Contents[file]
 	return old != nil && old.IsReferenced() && c.New.Contents[c.SamePath(file)] == nil
-}
-
-// countRouteConfigs also counts the templates that may render one.
-func countRouteConfigs(s *side.Index, name string) (count int) {
-	for _, f := range s.Files {
-		if f.Unevaluated() && bytes.Contains(f.Data, []byte(name)) && bytes.Contains(f.Data, []byte("domains")) {
-			count++
-		}
-	}
-	for message := range s.Places {
-		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name {
-			count++
-		}
-	}
-	return count
 }
 
 func (c *Comparer) removalOfRoutes(was *chain) diff.Change {

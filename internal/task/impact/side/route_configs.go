@@ -1,0 +1,43 @@
+package side
+
+import (
+	"bytes"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	"google.golang.org/protobuf/proto"
+)
+
+// HasRouteConfig reports whether the file with a PairedName has a route configuration.
+func (s *Index) HasRouteConfig(pairedFile, name string) bool {
+	for message, at := range s.Places {
+		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name && s.PairedName(at.File) == pairedFile {
+			return true
+		}
+	}
+	return false
+}
+
+// CountRouteConfigs counts those with a name, and the templates that may render one.
+func (s *Index) CountRouteConfigs(name string) (count int) {
+	for _, f := range s.Files {
+		if f.Unevaluated() && bytes.Contains(f.Data, []byte(name)) && bytes.Contains(f.Data, []byte("domains")) {
+			count++
+		}
+	}
+	for message := range s.Places {
+		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name {
+			count++
+		}
+	}
+	return count
+}
+
+// AskAlike reports whether two versions of rds ask the same source for the same name, whatever their timeouts.
+func AskAlike(a, b *hcmv3.Rds) bool {
+	sourceOf := func(rds *hcmv3.Rds) *corev3.ConfigSource {
+		return &corev3.ConfigSource{ConfigSourceSpecifier: rds.GetConfigSource().GetConfigSourceSpecifier()}
+	}
+	return a.GetRouteConfigName() == b.GetRouteConfigName() && proto.Equal(sourceOf(a), sourceOf(b))
+}
