@@ -69,6 +69,7 @@ func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 			return (&net.Dialer{}).DialContext(ctx, "unix", strings.TrimPrefix(path, "//"))
 		}
 	}
+	transport.DialContext = requestFirst(transport.DialContext)
 	if !d.Plaintext {
 		cfg, err := d.tlsConfig(ctx)
 		if err != nil {
