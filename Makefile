@@ -23,8 +23,7 @@ RACE ?= ./internal/cli ./internal/engine/diff ./internal/read/document ./pkg/eds
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
 # The packages below internal and pkg whose Go files have uncommitted changes.
 CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git --no-optional-locks status --porcelain --no-renames -uall -- 'internal/*.go' 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
-# GOGC saves much of the time of the compiler, the linker and the tests. Cobra keeps the flags of every run in internal/cli, whose
-# heap would then grow past 10 GB without a limit.
+# GOGC saves much of the time of the compiler, the linker and the tests, and GOMEMLIMIT bounds the memory that this costs.
 GO_TEST = GOGC=$${GOGC:-400} GOMEMLIMIT=$${GOMEMLIMIT:-4GiB} $(GO) test -vet=off -timeout 25m $(TESTFLAGS)
 # A pattern for -skip that matches no test. The flag is part of the key of a cached result, so the result depends on these inputs too.
 OUTSIDE_INPUTS = ^inputs-$(shell sh .ci/test-inputs)$$

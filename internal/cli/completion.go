@@ -3,17 +3,13 @@ package cli
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 )
 
 func newCompletionCmd(env *console.Process) *cobra.Command {
@@ -63,35 +59,4 @@ func writeAnchored(w io.Writer, generate func(io.Writer) error) error {
 	}
 	_, err := io.WriteString(w, strings.ReplaceAll(script.String(), `'-.*='`, `'^-[^=]*='`))
 	return err
-}
-
-// selectorWord stands for a selector in the help of flags and verbs.
-const selectorWord = "SELECTOR"
-
-// completeSelectors makes the flags and verbs of a command complete a selector wherever their help begins with one.
-func completeSelectors(cmd *cobra.Command, env *console.Process) {
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		form, _ := pflag.UnquoteUsage(f)
-		if !strings.HasPrefix(form, selectorWord) {
-			return
-		}
-		flagset.CompleteFlag(cmd, f.Name, func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			out, directive := inputs.SelectorCompletions(cmd, env, args, prefix)
-			if strings.HasPrefix(form, selectorWord+"=") { // a value must follow
-				directive |= cobra.ShellCompDirectiveNoSpace
-			}
-			return out, directive
-		})
-	})
-	if cmd.Name() != "edit" {
-		return
-	}
-	others := cmd.ValidArgsFunction
-	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		takesSelector := func(v editing.Verb) bool { return v.Name == args[1] && strings.HasPrefix(v.Args, selectorWord) }
-		if len(args) == 2 && slices.ContainsFunc(editing.Verbs(), takesSelector) {
-			return inputs.SelectorCompletions(cmd, env, args[:1], prefix)
-		}
-		return others(cmd, args, prefix)
-	}
 }

@@ -9,7 +9,7 @@ import (
 
 // It is not parallel, because it measures the heap of the process.
 func TestMainReleasesItsCommands(t *testing.T) {
-	const runs, maxBytesPerRun = 50, 200_000
+	const runs, maxBytesPerRun = 50, 20_000
 	heapAfter := func(n int) int64 {
 		for range n {
 			expectRun(t, 0, "checkout", "simulate", testcache.Copy(t, "../../testdata/example/shop"))

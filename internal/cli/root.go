@@ -40,7 +40,9 @@ func Main(ctx context.Context, env console.Env, args []string) int {
 
 func run(ctx context.Context, env *console.Process, args []string) int {
 	root := newTree(env)
-	defer env.Release(root)
+	if asksForCompletion(args) {
+		addCompletions(root, env)
+	}
 	if env.Interruptible != nil {
 		ctx = env.Interruptible(ctx)
 	}
@@ -122,7 +124,6 @@ func newTree(env *console.Process) *cobra.Command {
 		output.ApplyRedirect(cmd, env)
 		reportRepeats(cmd.Flags(), env)
 		explainLiveArguments(cmd)
-		completeSelectors(cmd, env)
 		root.AddCommand(cmd)
 	}
 	root.AddGroup(

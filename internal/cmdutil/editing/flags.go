@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
@@ -45,7 +44,6 @@ func BindClient(cmd *cobra.Command, o *whatif.Flags) {
 	for _, name := range editClientFlags {
 		cmd.Flags().AddFlag(all.Flags().Lookup(name))
 	}
-	console.ReleaseUnused(all, cmd)
 }
 
 // Check refuses flags that do not suit each other or the verb, which is empty for an editor.

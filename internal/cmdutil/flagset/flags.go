@@ -135,10 +135,9 @@ func DescribeEnum(cmd *cobra.Command, name, help string) {
 // ValuesAnnotation lists the values that a flag accepts.
 const ValuesAnnotation = "edsctl_values"
 
-// DeclareValues records and completes the values of a new flag.
+// DeclareValues records the values of a new flag, for its help and its completion.
 func DeclareValues(cmd *cobra.Command, name string, allowed []string) {
 	cmd.Flag(name).Annotations = map[string][]string{ValuesAnnotation: allowed}
-	CompleteFlag(cmd, name, cobra.FixedCompletions(Completions(allowed), cobra.ShellCompDirectiveNoFileComp))
 }
 
 // Completions turns a list of words into completions.
@@ -148,11 +147,26 @@ func Completions(list []string) []cobra.Completion {
 	return out
 }
 
-// CompleteFlag registers the completion of a flag that exists.
-func CompleteFlag(cmd *cobra.Command, name string, complete cobra.CompletionFunc) {
-	if err := cmd.RegisterFlagCompletionFunc(name, complete); err != nil {
-		panic(err) // declared twice: a mistake in this package that every start shows
+// Offer is what a shell offers for a flag without a fixed list of values.
+type Offer string
+
+// The offers.
+const (
+	AssignmentNames Offer = "edsctl_offers_names"
+	RuleLevels      Offer = "edsctl_offers_rule_levels"
+)
+
+// CompleteFlag records the completion of a flag that exists.
+func CompleteFlag(cmd *cobra.Command, name string, offer Offer) {
+	if err := cmd.Flags().SetAnnotation(name, string(offer), nil); err != nil {
+		panic(err) // a mistake in the command that every start shows
 	}
+}
+
+// Offers reports whether CompleteFlag has recorded an offer for a flag.
+func Offers(f *pflag.Flag, offer Offer) bool {
+	_, ok := f.Annotations[string(offer)]
+	return ok
 }
 
 // List is the value of a repeatable flag whose items are parsed by a function. A list from a variable or a

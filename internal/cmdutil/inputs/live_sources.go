@@ -48,7 +48,6 @@ func (o *LiveOptions) Bind(cmd *cobra.Command, skip ...string) {
 			}
 		}
 	})
-	console.ReleaseUnused(all, cmd)
 }
 
 // BindOnce is Bind without the flags that do not matter for a single read.

@@ -71,7 +71,7 @@ choose the format.`,
 	cmd.Flags().BoolVar(&o.drop, "drop-unsupported", false, "drop unsupported fields and list them")
 	cmd.Flags().StringVar(&o.split, "split", "", "write one file per assignment into this directory")
 	cmd.Flags().StringVar(&o.name, "name", "", "convert only the assignment or cluster with this name")
-	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
+	flagset.CompleteFlag(cmd, "name", flagset.AssignmentNames)
 	flagset.NoEnv(cmd.Flags(), "drop-unsupported", "split", "name")
 	return cmd
 }

@@ -129,7 +129,7 @@ to another cluster or subset needs review, unless --max-shift allows it.`,
 	flagset.EnumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "compare the traffic of assignments under this load balancing policy")
 	cmd.Flags().BoolVar(&o.localityWeighted, "locality-weighted", false,
 		"whether Envoy uses locality weights where the cluster is not in the input (default: compare both ways)")
-	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
+	flagset.CompleteFlag(cmd, "name", flagset.AssignmentNames)
 	output.TargetsVar(cmd, &o.outputs, diffview.Formats())
 	cmd.Flags().Bool("show-all", false, "list every row instead of folding long tables")
 	return cmd

@@ -116,7 +116,7 @@ errors, the editor reopens and shows them.`,
 	editing.BindClient(cmd, &o.whatIf)
 	flags.CountVarP(&o.Verbose, "verbose", "v", "list every change, host and table, and the files that were used")
 	flagset.NoEnv(flags, "dry-run", "force")
-	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
+	flagset.CompleteFlag(cmd, "name", flagset.AssignmentNames)
 	return cmd
 }
 

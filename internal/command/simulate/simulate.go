@@ -99,7 +99,7 @@ hold. Exits 2 if the input does not show whether it holds.`,
 	flagset.DescribeEnum(cmd, "client", "client to simulate (inferred by default)")
 	flags.StringVar(&o.ClusterFile, "cluster", "", "file or glob with the clusters and their routes")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
-	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
+	flagset.CompleteFlag(cmd, "name", flagset.AssignmentNames)
 	output.TargetsVar(cmd, &o.outputs, simulateview.Formats())
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
 	o.BindVerbose(cmd)

@@ -97,8 +97,8 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
 	cmd.Flags().StringVar(&o.name, "name", "", "check only the assignment or cluster with this name")
 	flagset.NoEnv(cmd.Flags(), "name") // a name configured for simulate must not narrow a CI check
-	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
-	flagset.CompleteFlag(cmd, "rule", completeRuleLevels)
+	flagset.CompleteFlag(cmd, "name", flagset.AssignmentNames)
+	flagset.CompleteFlag(cmd, "rule", flagset.RuleLevels)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "apply safe fixes, then report the remaining findings")
 	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: preview the fixes; exit 1 if there are any")
 	cmd.Flags().BoolVar(&o.diff, "dry-run", false, "same as --diff")
@@ -109,7 +109,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.BindVerbose(cmd)
 	cmd.Flags().Lookup("verbose").Usage = "list skipped files, Envoy's whole messages, and the findings that are only counted or left out"
 	flagset.NoEnv(cmd.Flags(), "fix", "diff", "dry-run", "stdin-filename")
-	flagset.CompleteFlag(cmd, "expect-name", inputs.CompleteNames(env))
+	flagset.CompleteFlag(cmd, "expect-name", flagset.AssignmentNames)
 	o.BindWorkload(cmd)
 	o.Live.BindOnce(cmd)
 	return cmd
@@ -350,22 +350,4 @@ func noteIgnoredSetting(env *console.Process, findings []diag.Finding) {
 	if where := flagset.IgnoredSetting(env, fileflags.DocumentedFlag); isAdvised && where != "" {
 		console.PrintLine(env.Stderr, "note: %s was ignored, because it applies only to simulate; pass %s, or set it in an override", where, flag)
 	}
-}
-
-// completeRuleLevels completes "rule-id=level".
-func completeRuleLevels(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	id, _, hasLevel := strings.Cut(prefix, "=")
-	if !hasLevel {
-		out, _ := flagset.CompleteRules(cmd, args, prefix)
-		for i, c := range out {
-			id, summary, _ := strings.Cut(c, "\t")
-			out[i] = cobra.CompletionWithDesc(id+"=", summary)
-		}
-		return out, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
-	}
-	var out []cobra.Completion
-	for _, level := range flagset.SeverityNames() {
-		out = append(out, id+"="+level)
-	}
-	return slices.DeleteFunc(out, func(c string) bool { return !strings.HasPrefix(c, prefix) }), cobra.ShellCompDirectiveNoFileComp
 }

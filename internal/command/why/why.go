@@ -97,7 +97,7 @@ only possible.`,
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "custom-type")
 	flags.StringVar(&o.ClusterFile, "cluster", "", "file or glob with the clusters and their routes")
 	flags.StringVar(&o.name, "name", "", "ask only about the cluster or assignment with this name")
-	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
+	flagset.CompleteFlag(cmd, "name", flagset.AssignmentNames)
 	flags.StringVar(&o.endpoint, "endpoint", "", "explain the share of the hosts that match `SELECTOR`")
 	o.BindRequest(cmd)
 	flags.StringVar(&o.Listener, "listener", "", "`NAME`, address or port of the listener for --route")
