@@ -13,6 +13,11 @@ import (
 // has the hosts or routes that Asker needs. Cluster is deployed with both, and may equal either.
 type Inference struct{ Answer, Cluster, Asker string }
 
+// canBeSeparated reports whether settings could name the files, and put them in different environments.
+func (files Inference) canBeSeparated() bool {
+	return files.Answer != "" && files.Cluster != "" && files.Asker != "" && files.Answer != files.Asker
+}
+
 // Advice names the files, and the settings that would separate them.
 func (files Inference) Advice() string {
 	answering, asking := []string{files.Answer}, []string{files.Asker}

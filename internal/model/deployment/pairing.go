@@ -120,9 +120,8 @@ func (d *Deployment) InferenceOf(r *eds.Resource, routes proto.Message) (_ Infer
 	}
 
 	found := Inference{Answer: spell(r.File), Cluster: spell(cluster), Asker: spell(cmp.Or(reach.File, cluster))}
-	canBeSeparated := found.Answer != "" && found.Cluster != "" && found.Asker != "" && found.Answer != found.Asker
 	isInferred = reach.IsInferred() || reach.Message == nil && uses[0].IsInferred()
-	return found, isInferred && canBeSeparated
+	return found, isInferred && found.canBeSeparated()
 }
 
 // InferenceOfRoutes says whether the listener of a chain was paired with its routes by inference.
@@ -133,9 +132,9 @@ func (d *Deployment) InferenceOfRoutes(c *Chain) (_ Inference, isInferred bool) 
 	}
 
 	request, spell := d.set.links.Requests[i], d.set.inputs.InSettings
-	listener, routes := spell(request.Listener.File), spell(request.Routes.File)
-	canBeSeparated := listener != "" && routes != "" && listener != routes
-	return Inference{Answer: routes, Asker: listener, Cluster: listener}, request.IsInferred() && canBeSeparated
+	listener := spell(request.Listener.File)
+	found := Inference{Answer: spell(request.Routes.File), Asker: listener, Cluster: listener}
+	return found, request.IsInferred() && found.canBeSeparated()
 }
 
 // PartnersOf returns the files with the cluster of an assignment and with its equals, and those with the routes to them. d may be nil.
