@@ -239,19 +239,17 @@ func (c *Comparer) addListener(p match.ProxyPair, l *listener, existing []*liste
 }
 
 func (c *Comparer) removeListener(l *listener, isReason bool) {
-	change, what := diff.Change{Kind: result.KindListenerRemoved, Old: cmp.Or(l.address(), l.name), Effect: diff.Computed}, "listener"
+	change := diff.Change{Kind: result.KindListenerRemoved, Old: cmp.Or(l.address(), l.name), Effect: diff.Computed}
 	if l.message == nil {
-		what = "route configuration"
-		change.Kind, change.Old = diff.RouteRemoved, what
+		change.Kind, change.Old = diff.RouteRemoved, "route configuration"
 	}
 	r := result.New(l.name, l.at.File, "", c.Located(change, l.at, side.Place{}))
-	reason := result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], what+" "+result.TheSubject+" is removed")
 	switch {
 	case !isReason || c.Unlinked.LedTo(l.at.File, r.Changes[0].Line):
 	case l.message != nil:
-		r.AddReason(reason)
-	case !c.failForEnvironments(r):
-		r.AddReason(reason.ForReview("no listener outside the input uses it"))
+		r.Fail(result.ReasonRemoved, r.Changes[0], "listener %s is removed", result.TheSubject)
+	default:
+		r.AddReason(c.reasonForRemovedRoutes(r, "", "no listener outside the input uses it"))
 	}
 	c.Add(r)
 }

@@ -1,6 +1,7 @@
 package routes
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
@@ -16,7 +17,7 @@ func (c *Comparer) losesRoutes(was, now *chain) bool {
 	if !c.keepsAsking(was, now) || now.config != nil || c.losesPathTo(was) {
 		return false
 	}
-	return c.New.CountRouteConfigs(was.config.GetName()) < c.Old.CountRouteConfigs(was.config.GetName())
+	return c.hasFewerRouteConfigs(was.config.GetName())
 }
 
 // fallsToOtherRoutes reports whether the routes of a filter chain are removed, and it is left with a namesake that was there before.
@@ -30,6 +31,11 @@ func (c *Comparer) fallsToOtherRoutes(was, now *chain) bool {
 	if oldFile == newFile || c.New.HasRouteConfig(oldFile, name) || !c.Old.HasRouteConfig(newFile, name) {
 		return false
 	}
+	return c.hasFewerRouteConfigs(name)
+}
+
+// hasFewerRouteConfigs tells a removal from a move to another file.
+func (c *Comparer) hasFewerRouteConfigs(name string) bool {
 	return c.New.CountRouteConfigs(name) < c.Old.CountRouteConfigs(name)
 }
 
@@ -65,27 +71,24 @@ func (c *Comparer) reportLostRoutes(was, now *chain) {
 		return
 	}
 
-	switch {
-	case now.config == nil:
+	if now.config == nil {
 		r.Fail(result.ReasonRemoved, r.Changes[0], stillInUse, result.TheSubject)
-	case c.failForEnvironments(r):
-	default:
-		message := "route configuration " + result.TheSubject + " is removed, and its listener keeps the one in " + now.routes.File +
-			", which may be another environment's"
-		reason := result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message)
-		r.AddReason(reason.ForReview("no proxy gets the removed version, or declare the environments"))
+	} else {
+		outcome := ", and its listener keeps the one in " + now.routes.File + ", which may be another environment's"
+		r.AddReason(c.reasonForRemovedRoutes(r, outcome, "no proxy gets the removed version, or declare the environments"))
 	}
 	c.Add(r)
 }
 
 const stillInUse = "route configuration %s is removed, but it is still in use"
 
-// failForEnvironments fails the removal of a route configuration if a declared environment is left without it, and reports whether
-// it did.
-func (c *Comparer) failForEnvironments(removal *result.Result) bool {
-	starved := c.EnvironmentsLeftWithout(deployment.Need{Routes: removal.Name})
-	if len(starved) > 0 {
-		removal.Fail(result.ReasonRemoved, removal.Changes[0], stillInUse+" in %s", result.TheSubject, phrase.List(starved, phrase.Few))
+// reasonForRemovedRoutes is a failure if a declared environment is left without them, and otherwise a review that names the outcome.
+func (c *Comparer) reasonForRemovedRoutes(removal *result.Result, outcome, check string) result.Reason {
+	reason := func(message string) result.Reason {
+		return result.NewReason(result.ReasonRemoved, removal.Name, removal.Changes[0], message)
 	}
-	return len(starved) > 0
+	if starved := c.EnvironmentsLeftWithout(deployment.Need{Routes: removal.Name}); len(starved) > 0 {
+		return reason(fmt.Sprintf(stillInUse+" in %s", result.TheSubject, phrase.List(starved, phrase.Few)))
+	}
+	return reason("route configuration " + result.TheSubject + " is removed" + outcome).ForReview(check)
 }
