@@ -15,22 +15,25 @@ type EditEffect struct {
 	Traffic
 }
 
-// MergeEffects appends some effects. One that repeats a table adds only its notes, as for namesake clusters that differ in other settings.
-func MergeEffects(all, more []EditEffect) []EditEffect {
-	for _, effect := range more {
-		if i := slices.IndexFunc(all, effect.hasTableOf); i >= 0 {
-			all[i].AddNotes(effect.Notes...)
-		} else {
-			all = append(all, effect)
+// MergeEffects keeps only the notes of an effect that repeats a table, as for namesake clusters that differ in other settings.
+func MergeEffects(effects []EditEffect) (merged []EditEffect) {
+	type heading struct{ assignment, cluster, subset string }
+	positions := map[heading][]int{}
+	for _, effect := range effects {
+		key := heading{effect.Assignment, effect.Cluster, effect.Subset}
+		earlier := positions[key]
+		if i := slices.IndexFunc(earlier, func(at int) bool { return effect.hasTableOf(&merged[at]) }); i >= 0 {
+			merged[earlier[i]].AddNotes(effect.Notes...)
+			continue
 		}
+
+		positions[key] = append(earlier, len(merged))
+		merged = append(merged, effect)
 	}
-	return all
+	return merged
 }
 
-func (e *EditEffect) hasTableOf(other EditEffect) bool {
-	if e.Assignment != other.Assignment || e.Cluster != other.Cluster || e.Subset != other.Subset {
-		return false
-	}
+func (e *EditEffect) hasTableOf(other *EditEffect) bool {
 	shown := func(t *Traffic) []any {
 		return []any{t.Client, t.NewVerdict, t.Policy, t.Unit, t.Dropped, t.Unavailable, t.Priorities, t.Localities, t.Endpoints, t.Others, t.KeysMoved}
 	}

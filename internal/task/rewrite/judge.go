@@ -18,9 +18,6 @@ import (
 // Settings returns the options with which an assignment is simulated.
 type Settings func(*workspace.Assignment) *simulate.Options
 
-// Effect is what an edit does to the traffic of one assignment.
-type Effect = diff.EditEffect
-
 // addEffects adds to a report how a new version of the file moves the traffic, and a warning for each kind of harm. It returns
 // the first outage.
 func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outage *Refusal) {
@@ -38,12 +35,13 @@ func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outag
 			r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
 		}
 		r.Notes = append(r.Notes, j.sessionNotes()...)
-		r.Effects = diff.MergeEffects(r.Effects, j.effects)
+		r.Effects = append(r.Effects, j.effects...)
 		for _, n := range slices.Concat(summarize(j.concerns), j.hostWarnings(), j.reloadWarnings()) {
 			r.Remarks = withRemark(r.Remarks, Warning(n.About(p.was.Name)))
 		}
 		outage = cmp.Or(outage, j.outage(f))
 	}
+	r.Effects = diff.MergeEffects(r.Effects)
 	return outage
 }
 
@@ -56,7 +54,7 @@ type judgement struct {
 
 	changes  *diff.Result
 	update   *hostload.Update
-	effects  []Effect
+	effects  []diff.EditEffect
 	concerns []concern
 	doubts   []hostload.Doubt
 	unserved []viewpoint // whose requests lose their last host
@@ -121,8 +119,8 @@ func (j *judgement) hostWarnings() (warnings diag.Notes) {
 }
 
 // compare records the concerns of a viewpoint, and returns its shares as diff shows them.
-func (j *judgement) compare(v viewpoint) (Effect, error) {
-	effect := Effect{Assignment: j.was.Name, Subset: v.subset}
+func (j *judgement) compare(v viewpoint) (diff.EditEffect, error) {
+	effect := diff.EditEffect{Assignment: j.was.Name, Subset: v.subset}
 	if c := j.now.Cluster; c != nil && c.Message.GetName() != j.was.Name {
 		effect.Cluster = c.Message.GetName()
 	}

@@ -3,6 +3,7 @@ package rewrite
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
@@ -20,7 +21,7 @@ func (j *judgement) sessionNotes() diag.Notes {
 }
 
 // idlesHost reports whether one of Envoy's hosts starts to drain, or stays listed and loses its whole share.
-func idlesHost(e Effect) bool {
+func idlesHost(e diff.EditEffect) bool {
 	if e.Client != diag.Envoy.String() {
 		return false
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -12,7 +13,7 @@ import (
 type Report struct {
 	File    string
 	Changes []Changes
-	Effects []Effect
+	Effects []diff.EditEffect
 	Notes   diag.Notes // besides those of the effects
 	// Unapplied are the parts of the edit that a running Envoy does not apply. In a summary, they include the new warnings.
 	Unapplied []diag.Finding

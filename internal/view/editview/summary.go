@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/task/rewrite"
 	"github.com/edsctl/edsctl/internal/view/diffview"
@@ -26,7 +27,7 @@ func editSummary(r *rewrite.Report) (page layout.Blocks) {
 }
 
 // effectInBrief says how much of an assignment's traffic moves and fails, for the client and subset that are affected most.
-func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
+func effectInBrief(name string, effects []diff.EditEffect) (parts []string) {
 	var moved float64
 	var worst hostload.Loss
 	for _, e := range layout.PointersTo(effects) {
