@@ -72,6 +72,9 @@ type Need struct{ Cluster, Routes string }
 type Supply struct {
 	Environment string
 	IsMet       bool
+	// One of these is set if it is met by a resource that only its name leads to.
+	Hosts  *eds.Resource
+	Routes Part
 }
 
 // Links says which resources are deployed together. A cluster without a Use keeps the hosts that it was loaded with, and gets the

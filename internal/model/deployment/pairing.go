@@ -96,14 +96,6 @@ func (d *Deployment) IsReplaced(m proto.Message) bool {
 	return d != nil && d.set != nil && d.set.links.Replaced[m]
 }
 
-// SuppliesOf returns the environments of the project that have a need. One can repeat. d may be nil.
-func (d *Deployment) SuppliesOf(need Need) []Supply {
-	if d == nil || d.set == nil {
-		return nil
-	}
-	return d.set.links.Supplies[need]
-}
-
 // InferenceOf says whether an assignment was paired with its cluster, or with some routes, by inference. routes and d may be nil.
 func (d *Deployment) InferenceOf(r *eds.Resource, routes proto.Message) (_ Inference, isInferred bool) {
 	uses := d.usesOf(r)

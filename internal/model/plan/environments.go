@@ -140,20 +140,31 @@ func (all *pairs) addDeclared(own pairs, environment string) {
 
 // addSupplies records what the listeners and the routed clusters of an environment need, and whether they get it.
 func (all *pairs) addSupplies(own pairs, e environment) {
-	add := func(need deployment.Need, isMet bool) {
-		all.supplies[need] = append(all.supplies[need], deployment.Supply{Environment: e.name, IsMet: isMet})
+	add := func(need deployment.Need, answer *item) {
+		supply := deployment.Supply{Environment: e.name, IsMet: answer != nil}
+		switch {
+		case answer == nil || !answer.original.isServed():
+		case answer.kind == hostsKind:
+			supply.Hosts = answer.resource
+		default:
+			supply.Routes = answer.part()
+		}
+		all.supplies[need] = append(all.supplies[need], supply)
 	}
 
 	for _, l := range own.links {
 		if l.cluster.service != "" {
-			add(deployment.Need{Cluster: l.cluster.name}, l.hosts != nil)
+			add(deployment.Need{Cluster: l.cluster.name}, l.hosts)
 		}
 	}
 
-	isMet := grouping.Set(own.requests, func(r request) want { return wantOf(r.listener, r.routes) })
+	answers := map[want]*item{}
+	for _, r := range own.requests {
+		answers[wantOf(r.listener, r.routes)] = r.routes
+	}
 	for _, l := range ofKind(e.deployed, listenerKind) {
 		for _, name := range l.requests() {
-			add(deployment.Need{Routes: name}, isMet[want{l, identity{routesKind, name}}])
+			add(deployment.Need{Routes: name}, answers[want{l, identity{routesKind, name}}])
 		}
 	}
 }

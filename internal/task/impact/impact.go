@@ -68,6 +68,7 @@ func compareSides(before, after side.Side, o match.Options) (*result.Report, err
 		}
 	}
 
+	failLostSupplies(c)
 	c.Report.Notes = append(clientNotes(c), c.Report.Notes...)
 	dropUnnamed(c)
 	hideSecretSummaries(c)

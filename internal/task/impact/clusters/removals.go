@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -31,11 +30,7 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
 	}
 
-	starved := c.EnvironmentsLeftWithout(deployment.Need{Cluster: removed.ClusterName()})
 	switch name := side.ClusterOf(removed).GetName(); {
-	case len(starved) > 0:
-		message := result.TheSubject + " is removed, but it is still in use in " + phrase.List(starved, phrase.Few)
-		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message))
 	case awaiting != nil && c.isStillInItsFile(removed):
 		message := result.TheSubject + " is no longer deployed with the cluster in " + removed.Cluster.File
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("that cluster gets its hosts from elsewhere"))

@@ -137,7 +137,7 @@ func (c *Comparer) CompareProxies() error {
 		before, after = withoutRoutes(c.Old, before, isRequested), withoutRoutes(c.New, after, wasRequested)
 		skipped = append(skipped, oneSided...)
 		bothHaveListeners := len(before) > 0 && len(after) > 0
-		pairs := pairListeners(before, after)
+		pairs := c.pairListeners(before, after)
 		oldFiles, newFiles := listenerFilesOf(c.Old, p.Old, before, pairs), listenerFilesOf(c.New, p.New, after, pairs)
 		for _, pair := range pairs {
 			switch either := cmp.Or(pair.New, pair.Old); {
@@ -182,12 +182,13 @@ func withoutRoutes(s *side.Index, listeners []*listener, requested map[match.Rou
 	})
 }
 
-func pairListeners(before, after []*listener) []pairing.Pair[listener] {
+// pairListeners takes a lone route configuration for a renamed one, unless a listener still asks for the old name.
+func (c *Comparer) pairListeners(before, after []*listener) []pairing.Pair[listener] {
 	return pairing.By(before, after,
 		func(l *listener) string { return fmt.Sprint(l.message != nil, l.name) },
 		(*listener).address,
 		func(l *listener) string {
-			if l.message == nil && len(before) == 1 && len(after) == 1 {
+			if l.message == nil && len(before) == 1 && len(after) == 1 && !c.New.AsksForRoutes(before[0].chains[0].config.GetName()) {
 				return "the only route configuration"
 			}
 			return ""
@@ -249,7 +250,7 @@ func (c *Comparer) removeListener(l *listener, isReason bool) {
 	case l.message != nil:
 		r.Fail(result.ReasonRemoved, r.Changes[0], "listener %s is removed", result.TheSubject)
 	default:
-		r.AddReason(c.reasonForRemovedRoutes(r, "", "no listener outside the input uses it"))
+		r.AskReview(result.ReasonRemoved, r.Changes[0], "route configuration "+result.TheSubject+" is removed", "no listener outside the input uses it")
 	}
 	c.Add(r)
 }

@@ -1,12 +1,9 @@
 package routes
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
@@ -72,23 +69,11 @@ func (c *Comparer) reportLostRoutes(was, now *chain) {
 	}
 
 	if now.config == nil {
-		r.Fail(result.ReasonRemoved, r.Changes[0], stillInUse, result.TheSubject)
+		r.Fail(result.ReasonRemoved, r.Changes[0], "route configuration %s is removed, but it is still in use", result.TheSubject)
 	} else {
-		outcome := ", and its listener keeps the one in " + now.routes.File + ", which may be another environment's"
-		r.AddReason(c.reasonForRemovedRoutes(r, outcome, "no proxy gets the removed version, or declare the environments"))
+		message := "route configuration " + result.TheSubject + " is removed, and its listener keeps the one in " + now.routes.File +
+			", which may be another environment's"
+		r.AskReview(result.ReasonRemoved, r.Changes[0], message, "no proxy gets the removed version, or declare the environments")
 	}
 	c.Add(r)
-}
-
-const stillInUse = "route configuration %s is removed, but it is still in use"
-
-// reasonForRemovedRoutes is a failure if a declared environment is left without them, and otherwise a review that names the outcome.
-func (c *Comparer) reasonForRemovedRoutes(removal *result.Result, outcome, check string) result.Reason {
-	reason := func(message string) result.Reason {
-		return result.NewReason(result.ReasonRemoved, removal.Name, removal.Changes[0], message)
-	}
-	if starved := c.EnvironmentsLeftWithout(deployment.Need{Routes: removal.Name}); len(starved) > 0 {
-		return reason(fmt.Sprintf(stillInUse+" in %s", result.TheSubject, phrase.List(starved, phrase.Few)))
-	}
-	return reason("route configuration " + result.TheSubject + " is removed" + outcome).ForReview(check)
 }

@@ -2,11 +2,14 @@ package side
 
 import (
 	"bytes"
+	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/internal/model/deployment"
 )
 
 // HasRouteConfig reports whether the file with a PairedName has a route configuration.
@@ -32,6 +35,14 @@ func (s *Index) CountRouteConfigs(name string) (count int) {
 		}
 	}
 	return count
+}
+
+// AsksForRoutes reports whether a listener requests a route configuration by a name.
+func (s *Index) AsksForRoutes(name string) bool {
+	asks := func(c *deployment.Chain) bool {
+		return c.HTTP.GetRds() != nil && c.HTTP.GetRds().GetRouteConfigName() == name
+	}
+	return slices.ContainsFunc(s.Deployments, func(d *deployment.Deployment) bool { return slices.ContainsFunc(d.Chains(), asks) })
 }
 
 // AskAlike reports whether two versions of rds ask the same source for the same name, whatever their timeouts.
