@@ -229,6 +229,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout, ListsAllHosts: slices.ContainsFunc(r.outputs, drawsIdleHosts),
+		HasStalePaths: r.stalePaths != nil,
 	}
 	report, err := impact.CompareAll(before, after, options)
 	progress.Finish()

@@ -46,7 +46,8 @@ func failLostSupplies(c *match.Comparison) {
 			r.Fail(result.ReasonRemoved, r.Changes[0], "%s is removed%s", subject, stillInUse)
 		}
 
-		if len(removals) == 0 && c.BothWhole() && c.ComparesAll() && !mayBeRendered(c, lost.name) {
+		seesEnvironments := c.BothWhole() && c.ComparesAll() && !c.HasStalePaths
+		if len(removals) == 0 && seesEnvironments && !mayBeRendered(c, lost.name) {
 			change := c.Located(diff.Change{Kind: lost.removal, Old: lost.name, Effect: diff.Computed}, lost.at, side.Place{})
 			r := result.New(lost.name, lost.file, "", change)
 			r.Fail(result.ReasonRemoved, change, "%s is no longer deployed%s", subject, stillInUse)

@@ -31,6 +31,8 @@ type Options struct {
 	// Package impact sets these for each part of the input.
 	Meshes    istio.Comparisons // of the whole input, of which the sides may be one part
 	Generated bool              // the sides are what istiod sends to one proxy
+	// HasStalePaths is set if an environment lists a path that is gone. What it lacks then only follows from that mistake.
+	HasStalePaths bool
 }
 
 // ComparesAll reports whether no option limits the comparison.
