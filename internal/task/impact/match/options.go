@@ -27,12 +27,12 @@ type Options struct {
 	Submodules []string
 	// Checkout is set if the sides are a revision and the working tree.
 	Checkout *Checkout
+	// HasStalePaths is set if an environment lists a path that is gone. What it lacks then only follows from that mistake.
+	HasStalePaths bool
 
 	// Package impact sets these for each part of the input.
 	Meshes    istio.Comparisons // of the whole input, of which the sides may be one part
 	Generated bool              // the sides are what istiod sends to one proxy
-	// HasStalePaths is set if an environment lists a path that is gone. What it lacks then only follows from that mistake.
-	HasStalePaths bool
 }
 
 // ComparesAll reports whether no option limits the comparison.
