@@ -71,10 +71,12 @@ type Need struct{ Cluster, Routes string }
 // Supply says whether an environment meets a Need.
 type Supply struct {
 	Environment string
+	Name        string // that it asks for
 	IsMet       bool
-	// One of these is set if it is met by a resource that only its name leads to.
-	Hosts  *eds.Resource
-	Routes Part
+	// One of these meets the need. IsLoaded is set if a reference leads to it, and not only its name.
+	Hosts    *eds.Resource
+	Routes   Part
+	IsLoaded bool
 }
 
 // Links says which resources are deployed together. A cluster without a Use keeps the hosts that it was loaded with, and gets the

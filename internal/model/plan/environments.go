@@ -140,10 +140,11 @@ func (all *pairs) addDeclared(own pairs, environment string) {
 
 // addSupplies records what the listeners and the routed clusters of an environment need, and whether they get it.
 func (all *pairs) addSupplies(own pairs, e environment) {
-	add := func(need deployment.Need, answer *item) {
-		supply := deployment.Supply{Environment: e.name, IsMet: answer != nil}
+	add := func(need deployment.Need, name string, answer *item) {
+		supply := deployment.Supply{Environment: e.name, Name: name, IsMet: answer != nil}
+		supply.IsLoaded = answer != nil && !answer.original.isServed()
 		switch {
-		case answer == nil || !answer.original.isServed():
+		case answer == nil:
 		case answer.kind == hostsKind:
 			supply.Hosts = answer.resource
 		default:
@@ -154,7 +155,7 @@ func (all *pairs) addSupplies(own pairs, e environment) {
 
 	for _, l := range own.links {
 		if l.cluster.service != "" {
-			add(deployment.Need{Cluster: l.cluster.name}, l.hosts)
+			add(deployment.Need{Cluster: l.cluster.name}, l.cluster.service, l.hosts)
 		}
 	}
 
@@ -164,7 +165,7 @@ func (all *pairs) addSupplies(own pairs, e environment) {
 	}
 	for _, l := range ofKind(e.deployed, listenerKind) {
 		for _, name := range l.requests() {
-			add(deployment.Need{Routes: name}, answers[want{l, identity{routesKind, name}}])
+			add(deployment.Need{Routes: name}, name, answers[want{l, identity{routesKind, name}}])
 		}
 	}
 }

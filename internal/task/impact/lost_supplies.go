@@ -16,86 +16,101 @@ import (
 )
 
 // This file fails a change after which a declared environment lacks routes or hosts that it had, and still asks for. It does not
-// matter whether they were removed, renamed or moved. A file that is loaded by path has reasons of its own.
+// matter whether they were removed, renamed or moved.
 
-// lostSupply is a route configuration or an assignment of the old side that an environment no longer gets.
-type lostSupply struct {
-	servedResource
-	at          side.Place
-	environment string
-}
-
-type servedResource struct {
+// supplier is a route configuration or an assignment of the old side, with the kind of change that removes it.
+type supplier struct {
 	name, file string
 	removal    diff.Kind
 }
 
+// lostSupply is a supplier that an environment no longer gets.
+type lostSupply struct {
+	deployment.Supply
+	supplier supplier
+	at       side.Place
+}
+
 func failLostSupplies(c *match.Comparison) {
-	for _, same := range grouping.By(lostSupplies(c), func(l lostSupply) servedResource { return l.servedResource }) {
-		lost := same[0]
-		environments := grouping.Distinct(grouping.Map(same, func(l lostSupply) string { return l.environment }))
-		stillInUse := ", but it is still in use in " + phrase.List(environments, phrase.Few)
-		subject := result.TheSubject
-		if lost.removal == diff.RouteRemoved {
-			subject = "route configuration " + subject
+	reported := map[supplier][]*result.Result{}
+	for _, r := range c.Report.Results {
+		if len(r.Changes) > 0 {
+			key := supplier{r.Name, r.OldFile, r.Changes[0].Kind}
+			reported[key] = append(reported[key], r)
 		}
+	}
 
-		removals := grouping.Where(c.Report.Results, lost.isRemovedBy)
+	seesEnvironments := c.BothWhole() && c.ComparesAll() && !c.HasStalePaths
+	for _, same := range grouping.By(lostSupplies(c), func(l lostSupply) supplier { return l.supplier }) {
+		lost, removals := same[0], reported[same[0].supplier]
+		environments := grouping.Distinct(grouping.Map(same, func(l lostSupply) string { return l.Environment }))
+
 		for _, r := range removals {
-			r.Reasons = slices.DeleteFunc(r.Reasons, func(guess result.Reason) bool { return guess.Kind == result.ReasonRemoved })
-			r.Fail(result.ReasonRemoved, r.Changes[0], "%s is removed%s", subject, stillInUse)
+			// A removal without a reason may only be a change of the path, which has reasons of its own.
+			if !lost.IsLoaded || slices.ContainsFunc(r.Reasons, isRemoval) {
+				lost.supplier.fail(r, "is removed", environments)
+			}
 		}
 
-		seesEnvironments := c.BothWhole() && c.ComparesAll() && !c.HasStalePaths
-		if len(removals) == 0 && seesEnvironments && !mayBeRendered(c, lost.name) {
-			change := c.Located(diff.Change{Kind: lost.removal, Old: lost.name, Effect: diff.Computed}, lost.at, side.Place{})
-			r := result.New(lost.name, lost.file, "", change)
-			r.Fail(result.ReasonRemoved, change, "%s is no longer deployed%s", subject, stillInUse)
+		if len(removals) == 0 && seesEnvironments && !lost.IsLoaded && !lost.supplier.mayBeRendered(c) {
+			change := c.Located(diff.Change{Kind: lost.supplier.removal, Old: lost.Name, Effect: diff.Computed}, lost.at, side.Place{})
+			r := result.New(lost.Name, lost.supplier.file, "", change)
+			lost.supplier.fail(r, "is no longer deployed", environments)
 			c.Add(r)
 		}
 	}
 }
 
-func (s servedResource) isRemovedBy(r *result.Result) bool {
-	return r.Name == s.name && r.OldFile == s.file && len(r.Changes) > 0 && r.Changes[0].Kind == s.removal
+func isRemoval(r result.Reason) bool { return r.Kind == result.ReasonRemoved }
+
+// fail replaces what the comparison has concluded about a removal without the settings.
+func (s supplier) fail(r *result.Result, fate string, environments []string) {
+	subject := result.TheSubject
+	if s.removal == diff.RouteRemoved {
+		subject = "route configuration " + subject
+	}
+
+	r.Reasons = slices.DeleteFunc(r.Reasons, isRemoval)
+	r.Fail(result.ReasonRemoved, r.Changes[0], "%s %s, but it is still in use in %s", subject, fate, phrase.List(environments, phrase.Few))
+}
+
+// mayBeRendered reports whether the change turns the supplier's file into a template, or writes one that has its name.
+func (s supplier) mayBeRendered(c *match.Comparison) bool {
+	return slices.ContainsFunc(c.Files.Changed, func(p result.FilePair) bool {
+		if p.New == nil || !p.New.Unevaluated() || p.Old != nil && side.SameText(p.Old, p.New) {
+			return false
+		}
+		return side.FileName(p.Old) == s.file || skim.ContainsWord(p.New.Data, s.name)
+	})
 }
 
 // lostSupplies leaves out the resources that another part of the comparison has.
 func lostSupplies(c *match.Comparison) (lost []lostSupply) {
-	was, now := suppliesOf(c.Old), suppliesOf(c.New)
+	was, now := c.Old.Links().Supplies, c.New.Links().Supplies
 	byName := func(a, b deployment.Need) int {
 		return cmp.Or(cmp.Compare(a.Routes, b.Routes), cmp.Compare(a.Cluster, b.Cluster))
 	}
-	for _, need := range slices.SortedFunc(maps.Keys(now), byName) {
-		unmet := grouping.Where(now[need], func(s deployment.Supply) bool { return !s.IsMet })
-		isStarved := grouping.Set(unmet, func(s deployment.Supply) string { return s.Environment })
 
+	for _, need := range slices.SortedFunc(maps.Keys(now), byName) {
+		wasUnmet, isUnmet := unmetAmong(was[need]), unmetAmong(now[need])
 		for _, s := range was[need] {
-			switch {
-			case !isStarved[s.Environment]:
+			switch asked := requestOf(s); {
+			case wasUnmet[asked] || !isUnmet[asked]:
 			case s.Hosts != nil:
-				lost = append(lost, lostSupply{servedResource{s.Hosts.Name, s.Hosts.File, diff.AssignmentRemoved}, side.AssignmentPlace(s.Hosts), s.Environment})
-			case s.Routes.Message != nil:
-				lost = append(lost, lostSupply{servedResource{need.Routes, s.Routes.File, diff.RouteRemoved}, c.Old.Places[s.Routes.Message], s.Environment})
+				lost = append(lost, lostSupply{s, supplier{s.Name, s.Hosts.File, diff.AssignmentRemoved}, side.AssignmentPlace(s.Hosts)})
+			default:
+				lost = append(lost, lostSupply{s, supplier{s.Name, s.Routes.File, diff.RouteRemoved}, c.Old.Places[s.Routes.Message]})
 			}
 		}
 	}
-	return grouping.Where(lost, func(l lostSupply) bool { return c.Old.Contents[l.file] != nil })
+	return grouping.Where(lost, func(l lostSupply) bool { return c.Old.Contents[l.supplier.file] != nil })
 }
 
-func suppliesOf(s *side.Index) map[deployment.Need][]deployment.Supply {
-	for _, f := range s.Files {
-		if f.Deployments != nil && len(f.Deployments.Links().Supplies) > 0 {
-			return f.Deployments.Links().Supplies
-		}
-	}
-	return nil
-}
+// supplyRequest tells apart the namesake clusters of an environment that ask for different assignments.
+type supplyRequest struct{ environment, name string }
 
-// mayBeRendered reports whether the change adds or edits a template that has a name.
-func mayBeRendered(c *match.Comparison, name string) bool {
-	return slices.ContainsFunc(c.Files.Changed, func(p result.FilePair) bool {
-		isEdited := p.New != nil && (p.Old == nil || !side.SameText(p.Old, p.New))
-		return isEdited && p.New.Unevaluated() && skim.ContainsWord(p.New.Data, name)
-	})
+func requestOf(s deployment.Supply) supplyRequest { return supplyRequest{s.Environment, s.Name} }
+
+func unmetAmong(supplies []deployment.Supply) map[supplyRequest]bool {
+	return grouping.Set(grouping.Where(supplies, func(s deployment.Supply) bool { return !s.IsMet }), requestOf)
 }

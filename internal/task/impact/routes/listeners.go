@@ -137,7 +137,7 @@ func (c *Comparer) CompareProxies() error {
 		before, after = withoutRoutes(c.Old, before, isRequested), withoutRoutes(c.New, after, wasRequested)
 		skipped = append(skipped, oneSided...)
 		bothHaveListeners := len(before) > 0 && len(after) > 0
-		pairs := c.pairListeners(before, after)
+		pairs := pairListeners(before, after)
 		oldFiles, newFiles := listenerFilesOf(c.Old, p.Old, before, pairs), listenerFilesOf(c.New, p.New, after, pairs)
 		for _, pair := range pairs {
 			switch either := cmp.Or(pair.New, pair.Old); {
@@ -182,13 +182,12 @@ func withoutRoutes(s *side.Index, listeners []*listener, requested map[match.Rou
 	})
 }
 
-// pairListeners takes a lone route configuration for a renamed one, unless a listener still asks for the old name.
-func (c *Comparer) pairListeners(before, after []*listener) []pairing.Pair[listener] {
+func pairListeners(before, after []*listener) []pairing.Pair[listener] {
 	return pairing.By(before, after,
 		func(l *listener) string { return fmt.Sprint(l.message != nil, l.name) },
 		(*listener).address,
 		func(l *listener) string {
-			if l.message == nil && len(before) == 1 && len(after) == 1 && !c.New.AsksForRoutes(before[0].chains[0].config.GetName()) {
+			if l.message == nil && len(before) == 1 && len(after) == 1 {
 				return "the only route configuration"
 			}
 			return ""
@@ -257,6 +256,9 @@ func (c *Comparer) removeListener(l *listener, isReason bool) {
 
 // compareListeners returns the names of the filter chains whose routes only one side has.
 func (c *Comparer) compareListeners(p match.ProxyPair, was, now *listener) (skipped []string, err error) {
+	if was.message == nil && c.losesName(was.chains[0].config, now.chains[0].config) {
+		c.removeListener(was, true)
+	}
 	if was.message != nil {
 		r := result.New(now.name, was.at.File, now.at.File)
 		skip := []string{"Listener.filter_chains", "Listener.default_filter_chain", "HttpConnectionManager.route_config"}

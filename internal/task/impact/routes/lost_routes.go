@@ -3,6 +3,8 @@ package routes
 import (
 	"slices"
 
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
@@ -29,6 +31,11 @@ func (c *Comparer) fallsToOtherRoutes(was, now *chain) bool {
 		return false
 	}
 	return c.hasFewerRouteConfigs(name)
+}
+
+// losesName reports whether a listener still asks for a route configuration by its old name.
+func (c *Comparer) losesName(was, now *routev3.RouteConfiguration) bool {
+	return was.GetName() != now.GetName() && c.Old.HasOwnListener(was) && c.New.AsksForRoutes(was.GetName())
 }
 
 // hasFewerRouteConfigs tells a removal from a move to another file.

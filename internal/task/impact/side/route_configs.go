@@ -37,6 +37,13 @@ func (s *Index) CountRouteConfigs(name string) (count int) {
 	return count
 }
 
+// HasOwnListener reports whether a listener requests a route configuration, and is more than its last resort.
+func (s *Index) HasOwnListener(config *routev3.RouteConfiguration) bool {
+	return slices.ContainsFunc(s.Links().Requests, func(r deployment.Request) bool {
+		return r.Routes.Message == config && r.Origin < deployment.LastResort
+	})
+}
+
 // AsksForRoutes reports whether a listener requests a route configuration by a name.
 func (s *Index) AsksForRoutes(name string) bool {
 	asks := func(c *deployment.Chain) bool {
