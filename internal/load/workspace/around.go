@@ -34,23 +34,23 @@ func (w *Workspace) AroundAmong(ctx context.Context, names, args []string, input
 	b := w.findBuilds(ctx, args, grouping.Map(names, func(name string) *input.File { return &input.File{Name: name, Named: true} }))
 	b.serve(ctx, nil)
 	b.selectProxies(ctx)
-	around := w.aroundOutside(ctx, names, inputs, b)
+	around := w.aroundOutside(ctx, names, inputs, b.keys)
 	around.Files = append(around.Files, b.deployed()...)
 	return around
 }
 
 // aroundOutside links some files with those outside the builds. One is parsed only if another may matter to it, because it may be large.
-func (w *Workspace) aroundOutside(ctx context.Context, names []string, others []*input.File, b *builds) Neighbourhood {
+func (w *Workspace) aroundOutside(ctx context.Context, names []string, others []*input.File, keys keyUses) Neighbourhood {
 	arguments := grouping.Map(names, func(name string) project.Argument { return project.Argument{Name: name, IsNamed: true} })
-	s := w.newSearch(ctx, arguments, names, nil, b)
+	s := w.newSearch(ctx, arguments, names, nil, keys)
 	s.clientSigns = &sync.Map{} // the neighbours may show another client than the files did alone
 	s.addArguments(others)
 	s.seekLoaders(names...)
 	s.run(ctx)
 
-	s.found = slices.DeleteFunc(s.found, func(f *File) bool { return b.isKey(f.Name) && slices.ContainsFunc(f.Followed, s.focus.Has) })
+	s.found = slices.DeleteFunc(s.found, func(f *File) bool { return keys.isKey(f.Name) && slices.ContainsFunc(f.Followed, s.focus.Has) })
 	isLoaded := grouping.Set(withFollowed(s.found), func(name string) string { return name })
-	own := s.readOwn(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return b.isKey(name) && !isLoaded[name] }))
+	own := s.readOwn(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return keys.isKey(name) && !isLoaded[name] }))
 	s.seekPartners(own)
 	s.run(ctx)
 

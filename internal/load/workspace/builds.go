@@ -11,8 +11,6 @@ import (
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
-	"github.com/edsctl/edsctl/internal/load/project"
-	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
@@ -30,19 +28,11 @@ type builds struct {
 	harmed  map[findingPlace][]string // the builds that have each error
 	reader  *kustomize.Reader
 	groups  map[string]*keyGroup // by signature
-	// isBuilt has the names of the inputs that are read only with their builds.
-	isBuilt     map[string]bool
-	isKeyOnly   map[string]bool // see isKey
-	setAside    []*input.File   // the inputs that are whole keys, which a bootstrap outside the builds may still load
-	isOpen      map[string]bool // the bootstraps that ask a server, and are all that their builds have
-	mayBeServed map[string]bool // the keys that are also planned with the rest of the project
+	serving serving
 
-	// serve sets these.
-	projects      *project.Projects
-	record        *plan.Record
-	isExclusive   map[string]bool // see plan.Serving; by real path
-	onlyForBuilds spots           // likewise
-	waiting       []*File         // the keys of the proxies that get no hosts of their own for some cluster
+	keys      keyUses
+	inputUses map[string]fileUse // by name
+	setAside  []*input.File      // the inputs that are whole keys, which a bootstrap outside the builds may still load
 }
 
 // BuiltProxy is one proxy of a Kustomize build, or the Envoy configuration that a build has without a bootstrap.
@@ -77,7 +67,7 @@ type keyGroup struct {
 
 // findBuilds evaluates the kustomizations of the project. Call serve and selectProxies next.
 func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*input.File) *builds {
-	b := &builds{w: w, inputs: map[string]*input.File{}, groups: map[string]*keyGroup{}, isBuilt: map[string]bool{}}
+	b := &builds{w: w, inputs: map[string]*input.File{}, groups: map[string]*keyGroup{}}
 	b.index = buildkeys.NewIndex(buildkeys.Files{NameOf: b.nameOf, IsExcluded: b.isExcluded, Read: w.readRegular})
 	inputs = slices.DeleteFunc(slices.Clone(inputs), func(in *input.File) bool { return !w.isFileInput(in.Name) })
 
@@ -205,7 +195,8 @@ func (b *builds) selectProxies(ctx context.Context) {
 	if needsKustomization {
 		b.proxies = slices.DeleteFunc(b.proxies, func(p *BuiltProxy) bool { return !p.IsSelected })
 	}
-	b.markBuilt()
+	b.keys = b.allKeys()
+	b.inputUses = b.keys.ofInputs(b.selected())
 }
 
 // mayUse reports whether an input is a key, or has the name of a file that a key refers to.

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -13,50 +14,78 @@ import (
 
 // This file decides which files are read only with their builds.
 
-// markKeys finds the files that have no use outside their builds. A whole file that is deployed without a bootstrap may be served
-// to any proxy.
-func (b *builds) markKeys() {
-	b.isKeyOnly, b.mayBeServed = map[string]bool{}, map[string]bool{}
+// fileUse says where a file is read.
+type fileUse int
+
+const (
+	outsideBuilds fileUse = iota
+	onlyInBuilds
+	alsoOutside // with its builds, and with the rest of the project
+)
+
+// keyUses has the use of each file. The zero value is that of a project without builds.
+type keyUses struct {
+	hasProxies bool
+	realPath   func(name string) string
+	byPath     map[string]fileUse
+	// isOpen has the bootstraps that receive the clusters and listeners of files outside their builds.
+	isOpen map[string]bool
+}
+
+// ownKeys returns the uses of the proxies' own keys. A whole file that is deployed without a bootstrap may be served to any proxy.
+func (b *builds) ownKeys() keyUses {
+	uses := keyUses{hasProxies: len(b.proxies) > 0, realPath: b.w.scope.RealPath, byPath: map[string]fileUse{}}
 	for _, p := range b.proxies {
 		for _, key := range p.Keys {
-			if !p.served.has(key.Shown) {
-				b.mayBeServed[key.File] = b.mayBeServed[key.File] || !p.IsIncluded && !p.HasBootstrap
-				b.isKeyOnly[key.File] = (b.isKeyOnly[key.File] || key.IsConfiguration) && !b.mayBeServed[key.File]
+			switch {
+			case p.served.has(key.Shown):
+			case !p.IsIncluded && !p.HasBootstrap:
+				uses.byPath[key.File] = alsoOutside
+			case key.IsConfiguration:
+				uses.byPath[key.File] = max(uses.byPath[key.File], onlyInBuilds)
 			}
 		}
 	}
-
-	for file, isExclusive := range b.isExclusive {
-		b.isKeyOnly[file], b.mayBeServed[file] = isExclusive, !isExclusive
-	}
+	return uses
 }
 
-// markBuilt finds the inputs that are read only with their builds, and the bootstraps that receive the clusters and listeners of others.
-func (b *builds) markBuilt() {
-	b.markKeys()
-	b.isOpen = map[string]bool{}
+// allKeys adds the served files to ownKeys. A bootstrap is open if it asks a server, and is all that its build has.
+func (b *builds) allKeys() keyUses {
+	uses := b.ownKeys()
+	maps.Copy(uses.byPath, b.serving.uses)
+
+	uses.isOpen = map[string]bool{}
 	for _, p := range b.proxies {
 		keys := grouping.Where(p.Keys, func(key *buildkeys.Key) bool { return key.IsConfiguration })
 		if !p.IsIncluded && len(keys) == 1 && keys[0].AsksServer {
-			b.isOpen[keys[0].File] = true
+			uses.isOpen[keys[0].File] = true
 		}
 	}
+	return uses
+}
 
-	for _, g := range b.selected() {
+func (u keyUses) of(name string) fileUse {
+	if len(u.byPath) == 0 {
+		return outsideBuilds
+	}
+	return u.byPath[u.realPath(name)]
+}
+
+// isKey reports whether a file has no partners but those that its builds give it.
+func (u keyUses) isKey(name string) bool { return u.of(name) == onlyInBuilds }
+
+// isClosed reports whether a file is a key that cannot be a partner of the files outside its builds either.
+func (u keyUses) isClosed(name string) bool { return u.isKey(name) && !u.isOpen[u.realPath(name)] }
+
+// ofInputs returns the uses of the inputs that some loaded groups have read, by their names.
+func (u keyUses) ofInputs(groups []*keyGroup) map[string]fileUse {
+	byName := map[string]fileUse{}
+	for _, g := range groups {
 		for _, name := range g.loaded.inputs {
-			b.isBuilt[name] = !b.mayBeServed[b.w.scope.RealPath(name)]
+			byName[name] = max(u.of(name), onlyInBuilds)
 		}
 	}
-}
-
-// isKey reports whether any file of the project has no partners but those that its builds give it.
-func (b *builds) isKey(name string) bool {
-	return len(b.isKeyOnly) > 0 && b.isKeyOnly[b.w.scope.RealPath(name)]
-}
-
-// isClosed reports whether a file is a key that cannot be a partner of the files outside its builds either. b may be nil.
-func (b *builds) isClosed(name string) bool {
-	return b != nil && b.isKey(name) && !b.isOpen[b.w.scope.RealPath(name)]
+	return byName
 }
 
 // IsRedundant reports whether the files are all in one directory and linked elsewhere, so that the build shows nothing more.
@@ -65,7 +94,10 @@ func (g *keyGroup) IsRedundant() bool {
 		return false
 	}
 	isApart := func(key *buildkeys.Key) bool {
-		return key.IsConfiguration && !g.builds.isExclusive[key.File] && (g.builds.isBuilt[key.Shown] || path.Dir(key.Shown) != path.Dir(g.Keys[0].Shown))
+		if !key.IsConfiguration || g.builds.serving.uses[key.File] == onlyInBuilds {
+			return false
+		}
+		return g.builds.inputUses[key.Shown] == onlyInBuilds || path.Dir(key.Shown) != path.Dir(g.Keys[0].Shown)
 	}
 	return !slices.ContainsFunc(g.Keys, isApart)
 }
@@ -86,16 +118,16 @@ func keepComparable(before, after *builds) {
 
 // takenOnlyHere returns the served files of which the builds take a part that the other side has outside its builds.
 func (b *builds) takenOnlyHere(other *builds) (files []string) {
-	for file, isExclusive := range b.isExclusive {
-		there := b.counterpart(file, other)
-		if isExclusive && other.isExclusive[there] {
+	for file, use := range b.serving.uses {
+		there, isExclusive := b.counterpart(file, other), use == onlyInBuilds
+		if isExclusive && other.serving.uses[there] == onlyInBuilds {
 			continue
 		}
 
 		text, err := other.w.readRegular(there)
-		isTakenThere := grouping.Set(other.onlyForBuilds[there], func(s plan.Spot) string { return s.Name })
+		isTakenThere := grouping.Set(other.serving.onlyForBuilds[there], func(s plan.Spot) string { return s.Name })
 		isOutsideThere := func(s plan.Spot) bool { return !isTakenThere[s.Name] && skim.ContainsWord(text, s.Name) }
-		if err == nil && (isExclusive || slices.ContainsFunc(b.onlyForBuilds[file], isOutsideThere)) {
+		if err == nil && (isExclusive || slices.ContainsFunc(b.serving.onlyForBuilds[file], isOutsideThere)) {
 			files = append(files, file)
 		}
 	}
@@ -113,8 +145,8 @@ func (b *builds) counterpart(file string, other *builds) string {
 
 // release has all of a served file read among the other inputs too.
 func (b *builds) release(file string) {
-	if _, isServed := b.isExclusive[file]; isServed {
-		b.isExclusive[file] = false
-		delete(b.onlyForBuilds, file)
+	if b.serving.uses[file] != outsideBuilds {
+		b.serving.uses[file] = alsoOutside
+		delete(b.serving.onlyForBuilds, file)
 	}
 }

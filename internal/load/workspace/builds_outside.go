@@ -20,6 +20,15 @@ import (
 
 // This file has the planner give each proxy of a build the files of the project that are served to it. They are then read with its keys.
 
+// serving is what the builds get from outside. Its maps are by real path.
+type serving struct {
+	projects      *project.Projects
+	record        *plan.Record
+	uses          map[string]fileUse
+	onlyForBuilds spots   // see plan.Serving
+	waiting       []*File // the keys of the proxies that get no hosts of their own for some cluster
+}
+
 // servedFiles are those of one keyGroup.
 type servedFiles struct {
 	kustomization string          // of one build that gets them
@@ -41,12 +50,12 @@ func (b *builds) spotsOf(all []plan.Spot) spots {
 
 // dropAssignments removes those at some spots from unlinked files, because they are checked elsewhere.
 func (b *builds) dropAssignments(files []*File, at spots) {
-	if len(b.isExclusive) == 0 {
+	if len(b.serving.uses) == 0 {
 		return
 	}
 	for _, f := range files {
 		file := b.w.scope.RealPath(f.Name)
-		_, f.isServedToBuild = b.isExclusive[file]
+		f.isServedToBuild = b.serving.uses[file] != outsideBuilds
 		isDropped := grouping.Set(at[file], func(s plan.Spot) plan.Spot { return plan.Spot{Name: s.Name, Start: s.Start} })
 		f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
 			return lacksCluster(r) && isDropped[plan.Spot{Name: r.Name, Start: r.Start()}]
@@ -86,7 +95,6 @@ func (g *keyGroup) needsMore() bool {
 
 // serve adds the served files to the deployed proxies. earlier has the builds of the old side of a comparison, or is nil.
 func (b *builds) serve(ctx context.Context, earlier *builds) {
-	b.markKeys()
 	open := grouping.Where(b.proxies, func(p *BuiltProxy) bool {
 		return !p.IsIncluded && (b.w.usesBuilds() || b.isInput(p.build)) && p.needsMore()
 	})
@@ -101,28 +109,32 @@ func (b *builds) serve(ctx context.Context, earlier *builds) {
 	outside := s.neighbours(nil)
 	markRoots(outside)
 
-	b.projects = b.w.ownProjects()
-	settings := plan.Settings{Locate: b.w.locator(b.projects, outside, s), Unreadable: unreadableAmong(nil, s)}
-	if b.projects != b.w.projects {
+	b.serving = serving{projects: b.w.ownProjects(), uses: map[string]fileUse{}}
+	settings := plan.Settings{Locate: b.w.locator(b.serving.projects, outside, s), Unreadable: unreadableAmong(nil, s)}
+	if b.serving.projects != b.w.projects {
 		settings.LocateAsEarlier = b.w.locator(b.w.projects, outside, s)
 	}
 	if earlier != nil {
-		settings.Earlier = earlier.record
+		settings.Earlier = earlier.serving.record
 	}
-	serving := plan.Serve(grouping.Map(open, b.planned), rootsOf(outside), settings)
+	planned := plan.Serve(grouping.Map(open, b.planned), rootsOf(outside), settings)
 
-	b.record, b.onlyForBuilds, b.isExclusive = serving.Record, b.spotsOf(serving.OnlyForBuilds), map[string]bool{}
-	for name, isExclusive := range serving.IsExclusive {
-		b.isExclusive[b.w.scope.RealPath(name)] = isExclusive
+	b.serving.record, b.serving.onlyForBuilds = planned.Record, b.spotsOf(planned.OnlyForBuilds)
+	for name, isExclusive := range planned.IsExclusive {
+		use := alsoOutside
+		if isExclusive {
+			use = onlyInBuilds
+		}
+		b.serving.uses[b.w.scope.RealPath(name)] = use
 	}
 
 	completed := map[*keyGroup]*keyGroup{}
 	for i, p := range slices.Backward(open) {
 		own := p.keyGroup
-		if serving.LacksHosts[i] {
-			b.waiting = append(b.waiting, own.loaded.files...)
+		if planned.LacksHosts[i] {
+			b.serving.waiting = append(b.serving.waiting, own.loaded.files...)
 		}
-		p.keyGroup = b.withServed(p, serving.Builds[i])
+		p.keyGroup = b.withServed(p, planned.Builds[i])
 		completed[own] = p.keyGroup
 	}
 	for _, p := range b.proxies {
@@ -136,7 +148,7 @@ func (b *builds) serve(ctx context.Context, earlier *builds) {
 // the project has no such files.
 func (b *builds) searchOutside(ctx context.Context, open []*BuiltProxy) *search {
 	arguments := grouping.Map(open, func(p *BuiltProxy) project.Argument { return project.Argument{Name: b.nameOf(p.build.File)} })
-	s := b.w.newSearch(ctx, arguments, nil, nil, b)
+	s := b.w.newSearch(ctx, arguments, nil, nil, b.ownKeys())
 	s.addArguments(grouping.Where(b.listed, func(in *input.File) bool { return in.Named || b.w.projects.Place(in.Name).IsApart }))
 	if len(s.unread) == 0 {
 		return nil
@@ -154,7 +166,7 @@ func (b *builds) searchOutside(ctx context.Context, open []*BuiltProxy) *search 
 
 func (b *builds) planned(p *BuiltProxy) plan.Build {
 	file := b.nameOf(p.build.File)
-	return plan.Build{Files: rootsOf(p.loaded.files), Locate: buildLocator(b.projects, file, nil), LocateAsEarlier: buildLocator(b.w.projects, file, nil)}
+	return plan.Build{Files: rootsOf(p.loaded.files), Locate: buildLocator(b.serving.projects, file, nil), LocateAsEarlier: buildLocator(b.w.projects, file, nil)}
 }
 
 // buildLocator places the files of a build. served may be nil.
@@ -201,8 +213,8 @@ func (g *keyGroup) link(files []*File) {
 	}
 
 	b := g.builds
-	settings := plan.Settings{Locate: buildLocator(b.projects, g.served.kustomization, g.served)}
-	if b.projects != b.w.projects {
+	settings := plan.Settings{Locate: buildLocator(b.serving.projects, g.served.kustomization, g.served)}
+	if b.serving.projects != b.w.projects {
 		settings.LocateAsEarlier = buildLocator(b.w.projects, g.served.kustomization, g.served)
 	}
 	settings.Inputs = deployment.Inputs{Identify: b.w.scope.Abs, InSettings: g.inSettings}

@@ -34,12 +34,12 @@ func (b *builds) readOthers(ctx context.Context, inputs []*input.File) []*File {
 	var manifests []*File
 	for _, in := range inputs {
 		switch {
-		case isInline[in.Name] && b.isBuilt[in.Name]:
+		case isInline[in.Name] && b.inputUses[in.Name] == onlyInBuilds:
 			manifests = append(manifests, b.withoutKeys(ctx, in))
 		case isSelected[in.Name] && in.Named: // it names its build
-		case !b.isBuilt[in.Name]:
+		case b.inputUses[in.Name] != onlyInBuilds:
 			others = append(others, in)
-		case b.isClosed(in.Name):
+		case b.keys.isClosed(in.Name):
 			b.setAside = append(b.setAside, in)
 		}
 	}
@@ -60,7 +60,7 @@ func (b *builds) withoutKeys(ctx context.Context, in *input.File) *File {
 	}
 	isWritten := func(r *eds.Resource) bool { return !r.Embedded && !r.Followed && !r.Absent }
 	if f.Err != nil || slices.ContainsFunc(f.Embedded, isOther) || slices.ContainsFunc(f.Resources, isWritten) {
-		b.isBuilt[in.Name] = false
+		b.inputUses[in.Name] = alsoOutside
 		return f
 	}
 
@@ -122,8 +122,7 @@ func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
 		own := *inv
 		own.Assignments = slices.DeleteFunc(slices.Clone(inv.Assignments), func(a Assignment) bool {
 			isCluster := a.Cluster != nil && g.selects(a.Cluster.File) || a.Bootstrap != nil && g.selects(a.Bootstrap.File)
-			isBuilt, isInput := b.isBuilt[a.File]
-			isAmongOthers := isInput && !isBuilt && !g.served.has(a.File) // which has another cluster there
+			isAmongOthers := b.inputUses[a.File] == alsoOutside && !g.served.has(a.File) // which has another cluster there
 			return !g.selects(a.File) && !isCluster || isAmongOthers
 		})
 		added = append(added, &own)

@@ -162,7 +162,7 @@ func (w *Workspace) ChoosePlace(ctx context.Context, older, newer string) (_ Pla
 	}
 
 	both := []string{older, newer}
-	s := w.newSearch(ctx, grouping.Map(both, func(name string) project.Argument { return project.Argument{Name: name, IsNamed: true} }), both, nil, nil)
+	s := w.newSearch(ctx, grouping.Map(both, func(name string) project.Argument { return project.Argument{Name: name, IsNamed: true} }), both, nil, keyUses{})
 	s.seekLoaders(newer)
 	s.run(ctx)
 

@@ -66,7 +66,7 @@ func (l *loading) seek(ctx context.Context, others ...*File) {
 	if of := l.config.Place.Of; of != "" {
 		arguments = append(arguments, project.Argument{Name: of, IsNamed: true})
 	}
-	s := l.newSearch(ctx, arguments, append(withFollowed(l.inputs), keys...), l.args, l.builds)
+	s := l.newSearch(ctx, arguments, append(withFollowed(l.inputs), keys...), l.args, l.builds.keys)
 	isForeign := grouping.Set(l.foreign, l.scope.Abs)
 	s.unread = slices.DeleteFunc(s.unread, func(t *text) bool { return isForeign[l.scope.Abs(t.name)] })
 	s.isForFindings = l.use == forFindings && !l.config.Compared
@@ -91,7 +91,7 @@ func (l *loading) seek(ctx context.Context, others ...*File) {
 
 // addLoadedKeys makes an input of each key of a build that a neighbour outside the builds loads.
 func (l *loading) addLoadedKeys(ctx context.Context, subjects []*File) {
-	outside := slices.DeleteFunc(slices.Clone(l.search.found), func(f *File) bool { return l.builds.isKey(f.Name) })
+	outside := slices.DeleteFunc(slices.Clone(l.search.found), func(f *File) bool { return l.builds.keys.isKey(f.Name) })
 	isLoaded := grouping.Set(withFollowed(outside), func(name string) string { return name })
 	keys := grouping.Where(l.builds.setAside, func(in *input.File) bool { return isLoaded[in.Name] })
 	if len(keys) == 0 {
@@ -120,7 +120,7 @@ func (l *loading) link(ctx context.Context, earlier *plan.Record) {
 		}
 		l.parseUnreached(ctx, slices.Concat(l.inputs, l.neighbours))
 	}
-	l.builds.dropAssignments(slices.Concat(l.inputs, l.neighbours), l.builds.onlyForBuilds)
+	l.builds.dropAssignments(slices.Concat(l.inputs, l.neighbours), l.builds.serving.onlyForBuilds)
 
 	switch {
 	case len(l.neighbours) == 0:

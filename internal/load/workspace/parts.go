@@ -73,7 +73,7 @@ func (l *partsLoading) read(ctx context.Context) {
 func (l *partsLoading) finish(ctx context.Context) ([]*part, error) {
 	direct := l.parts[0]
 	direct.files, direct.leftOut, direct.variants = l.inputs, l.leftOut(), l.variantNotes(l.inputs, l.neighbours)
-	l.checkNames(l.inputs, append(grouping.Distinct(l.builds.waiting), l.neighbours...))
+	l.checkNames(l.inputs, append(grouping.Distinct(l.builds.serving.waiting), l.neighbours...))
 	for _, p := range l.parts[1:] {
 		l.Link(p.files)
 	}

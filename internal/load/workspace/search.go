@@ -26,7 +26,7 @@ import (
 type search struct {
 	*Workspace // which follows only the EDS files that matter
 
-	builds   *builds
+	keyUses  keyUses
 	topics   *plan.Topics
 	unread   []*text
 	mentions []string // the names of the files whose loaders have not been looked for yet
@@ -52,16 +52,15 @@ type text struct {
 }
 
 // newSearch reads the project around some arguments, apart from the files that are known already. walked are the user's paths.
-// b may be nil.
-func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument, known, walked []string, b *builds) *search {
-	s := &search{Workspace: w.derive(), topics: plan.NewTopics(), builds: b}
+func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument, known, walked []string, keys keyUses) *search {
+	s := &search{Workspace: w.derive(), topics: plan.NewTopics(), keyUses: keys}
 	s.focus = focus.New(w.config.Input.Tree, w.scope)
 	s.focus.AddFiles(known...)
 	if w.config.Place.Of != "" {
 		s.focus.Redirect(w.config.Place.Of, arguments[0].Name)
 	}
 
-	if b != nil && len(b.proxies) > 0 { // their files were walked, but are not among the known ones
+	if keys.hasProxies { // their files were walked, but are not among the known ones
 		walked = nil
 	}
 	around := w.projects.Around(ctx, arguments, walked)
@@ -112,7 +111,7 @@ func (s *search) readText(name string) *text {
 // isLeftOut reports whether a file would not be read with its directory, or is another name of a known file.
 func (s *search) isLeftOut(name string) bool {
 	isOtherSide := slices.ContainsFunc(s.config.Place.Without, func(other string) bool { return s.isBelow(other, name) })
-	return isOtherSide || s.builds.isClosed(name) || s.hasOutput(name) || s.Uses(name) || s.focus.Has(name) || s.focus.Spell(name) != name
+	return isOtherSide || s.keyUses.isClosed(name) || s.hasOutput(name) || s.Uses(name) || s.focus.Has(name) || s.focus.Spell(name) != name
 }
 
 // isAboveExcluded reports whether a file lies in an excluded directory that has a known file below it, which it may load.
