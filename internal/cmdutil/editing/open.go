@@ -78,8 +78,9 @@ func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (
 	otherBootstraps := r.Scope.OtherBootstraps(ctx, files.originals())
 	for _, t := range files {
 		t.otherBootstraps = otherBootstraps[t.Name]
+		t.contextNotes = nearby.Unused
 		if linked {
-			t.contextNotes = contextNotes
+			t.contextNotes = slices.Concat(contextNotes, nearby.Unused)
 		}
 	}
 	return files, nil

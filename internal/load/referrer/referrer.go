@@ -27,7 +27,7 @@ type Referrer struct {
 type Readers struct {
 	Referrer *Referrer               // nil if no file would load it
 	Clusters []*workspace.Assignment // that would get its assignments, with their proxies
-	Notes    diag.Notes              // say what could not be searched for a Referrer
+	Notes    diag.Notes              // say what could not be searched or used
 }
 
 // FindReaders returns those in the project of a file if that had some content.
@@ -35,9 +35,9 @@ func FindReaders(ctx context.Context, file string, c workspace.Config, content [
 	nearby, err := LinkUnsaved(ctx, c, map[string][]byte{file: content})
 	path := workspace.AbsPath(file)
 
-	readers := Readers{Referrer: In(nearby.Files)[path]}
+	readers := Readers{Referrer: In(nearby.Files)[path], Notes: nearby.Unused}
 	if readers.Referrer == nil {
-		readers.Notes = nearby.Notes
+		readers.Notes = append(readers.Notes, nearby.Notes...)
 	}
 	for _, f := range nearby.Files {
 		for _, r := range f.Resources {

@@ -42,7 +42,7 @@ func Project(ctx context.Context, base input.Tree, baseName string, known func()
 
 func findProjectFile(tree input.Tree) (string, bool) {
 	for dir := "."; ; dir = path.Join(dir, "..") {
-		for _, base := range []string{config.ProjectFile, ".edsctl.yml"} {
+		for _, base := range config.ProjectFiles() {
 			name := path.Join(dir, base)
 			if info, err := tree.Stat(name); err == nil && info.Mode().IsRegular() {
 				return name, true

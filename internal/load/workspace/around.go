@@ -17,7 +17,8 @@ import (
 type Neighbourhood struct {
 	Files    []*File
 	Unusable []*File    // the templates and damaged files that may belong with them
-	Notes    diag.Notes // say what could not be searched or used
+	Notes    diag.Notes // say what could not be searched or linked
+	Unused   diag.Notes // name the unreadable files, and the settings that do not apply
 }
 
 // Around links some files with their project, for a command that is about to change them. They need not exist.
@@ -28,7 +29,7 @@ func (w *Workspace) Around(ctx context.Context, names []string) Neighbourhood {
 // AroundAmong is Around for files that were chosen among the inputs of some arguments.
 func (w *Workspace) AroundAmong(ctx context.Context, names, args []string, inputs []*input.File) Neighbourhood {
 	if len(names) == 0 || w.config.ClusterFile != "" || slices.Contains(names, input.Stdin) {
-		return Neighbourhood{}
+		return Neighbourhood{Unused: w.unusedSettingsNotes(names)}
 	}
 
 	b := w.findBuilds(ctx, args, grouping.Map(names, func(name string) *input.File { return &input.File{Name: name, Named: true} }))
@@ -36,6 +37,7 @@ func (w *Workspace) AroundAmong(ctx context.Context, names, args []string, input
 	b.selectProxies(ctx)
 	around := w.aroundOutside(ctx, names, inputs, b.keys)
 	around.Files = append(around.Files, b.deployed()...)
+	around.Unused = append(around.Unused, w.unusedSettingsNotes(names)...)
 	return around
 }
 
@@ -57,7 +59,7 @@ func (w *Workspace) aroundOutside(ctx context.Context, names []string, others []
 	own = slices.DeleteFunc(own, func(f *File) bool { return f.isNeighbour })
 	neighbours := s.neighbours(own)
 	if len(neighbours)+len(s.unusable) == 0 && len(own) < 2 {
-		return Neighbourhood{Notes: s.notes}
+		return Neighbourhood{Notes: s.notes, Unused: s.unreadableNotes()}
 	}
 	s.link(own, neighbours, s, nil)
 
@@ -65,7 +67,7 @@ func (w *Workspace) aroundOutside(ctx context.Context, names []string, others []
 	isOwn := grouping.Set(names, w.scope.Abs)
 	subject := &File{File: &eds.File{Resources: slices.DeleteFunc(ResourcesOf(files), func(r *eds.Resource) bool { return !isOwn[w.scope.Abs(r.File)] })}}
 	notes := findLeftOut([]*File{subject}, s.unusable).notes([]*File{subject}, "")
-	return Neighbourhood{Files: files, Unusable: s.unusable, Notes: append(s.notes, notes...)}
+	return Neighbourhood{Files: files, Unusable: s.unusable, Notes: append(s.notes, notes...), Unused: s.unreadableNotes()}
 }
 
 // addArguments lets some files be paired with the others, wherever they lie.

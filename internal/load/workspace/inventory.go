@@ -25,8 +25,8 @@ type Inventory struct {
 	Files []*File
 	// Unnamed has the files, by name, that are read only to show the effects of a Change.
 	Unnamed map[string]bool
-	// Variants name the references that may mean another file. Notes has them too, except in a comparison.
-	Variants diag.Notes
+	// Unused name the files that may matter, but were not used. Notes has them too, except in a comparison.
+	Unused diag.Notes
 	// Skipped are the inputs without Envoy configuration.
 	Skipped []*File
 	// Templates are the inputs that are Unevaluated.
@@ -59,7 +59,7 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	var errs []error
 	inv := &Inventory{Mesh: p.mesh, Notes: slices.Concat(p.mesh.Notes, emptyRenderings(p.files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
-	inv.isCompared, inv.leftOut, inv.Variants = w.config.Compared, p.leftOut, p.variants
+	inv.isCompared, inv.leftOut, inv.Unused = w.config.Compared, p.leftOut, p.unused
 	groupResponses(p.files, (*File).simulationOptions)
 	for _, f := range p.files {
 		inv.Files = append(inv.Files, f)
@@ -81,7 +81,7 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	}
 
 	if !inv.isCompared { // a comparison has them only for its new side
-		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, p.notes, p.variants)
+		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, p.notes, p.unused)
 	}
 	return inv, errors.Join(errs...)
 }

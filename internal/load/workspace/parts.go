@@ -24,7 +24,7 @@ type part struct {
 	notes     diag.Notes   // about the proxies that were left out
 	mesh      Mesh         // of all parts; only the first has it
 	leftOut   leftOutFiles // likewise
-	variants  diag.Notes   // likewise
+	unused    diag.Notes   // likewise
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
@@ -72,7 +72,7 @@ func (l *partsLoading) read(ctx context.Context) {
 // finish checks the names that found no partner, and links the other parts.
 func (l *partsLoading) finish(ctx context.Context) ([]*part, error) {
 	direct := l.parts[0]
-	direct.files, direct.leftOut, direct.variants = l.inputs, l.leftOut(), l.variantNotes(l.inputs, l.neighbours)
+	direct.files, direct.leftOut, direct.unused = l.inputs, l.leftOut(), l.unusedNotes()
 	l.checkNames(l.inputs, append(grouping.Distinct(l.builds.serving.waiting), l.neighbours...))
 	for _, p := range l.parts[1:] {
 		l.Link(p.files)
@@ -116,7 +116,7 @@ func (w *Workspace) inventoryOfOthers(parts []*part) (*Inventory, error) {
 	if len(parts) == 1 {
 		return w.newInventory(parts[0])
 	}
-	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}, leftOut: parts[0].leftOut, Variants: parts[0].variants}
+	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}, leftOut: parts[0].leftOut, Unused: parts[0].unused}
 	var errs []error
 	for _, p := range parts {
 		inv, err := w.newInventory(p)

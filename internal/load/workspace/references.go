@@ -134,6 +134,8 @@ func (w *Workspace) readRegular(name string) ([]byte, error) {
 	return readRegular(w.config.Input.Tree, name, w.config.Input.MaxBytes)
 }
 
+var errNotRegular = errors.New("not a regular file")
+
 // readRegular refuses pipes and devices, because the path comes from a file and not from the user.
 func readRegular(tree input.Tree, name string, maxBytes int64) ([]byte, error) {
 	info, err := tree.Stat(name)
@@ -143,7 +145,7 @@ func readRegular(tree input.Tree, name string, maxBytes int64) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
-		return nil, errors.New("not a regular file")
+		return nil, errNotRegular
 	}
 	return tree.ReadFile(context.Background(), name, maxBytes)
 }

@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
@@ -37,6 +38,7 @@ type search struct {
 	unusable      []*File         // templates and damaged files
 	beside, aloof map[string]bool // see project.Files
 	notes         diag.Notes
+	unreadable    sync.Map // the error for each file that could not be read, by name
 
 	// isForFindings is set if nothing is simulated or compared, so that more placeholders can get samples.
 	isForFindings bool
@@ -90,7 +92,11 @@ func (s *search) readText(name string) *text {
 		return nil
 	}
 	data, err := s.readRegular(name)
-	if err != nil || skim.StartsLikeDump(data) {
+	if err != nil {
+		s.unreadable.Store(name, err)
+		return nil
+	}
+	if skim.StartsLikeDump(data) {
 		return nil
 	}
 

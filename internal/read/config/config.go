@@ -19,6 +19,9 @@ import (
 // ProjectFile is the name of the project's file, found in the working directory or the nearest folder above it.
 const ProjectFile = ".edsctl.yaml"
 
+// ProjectFiles returns the names that the project's file may have. In one folder, the first wins.
+func ProjectFiles() []string { return []string{ProjectFile, ".edsctl.yml"} }
+
 // File is what a configuration file says. A nil File says nothing.
 type File struct {
 	Dir          string // absolute, with slashes: what the globs are relative to
@@ -127,7 +130,7 @@ func FindProject(dir string) (string, error) {
 		return "", err
 	}
 	for up := ""; ; up += "../" {
-		for _, name := range []string{ProjectFile, ".edsctl.yml"} {
+		for _, name := range ProjectFiles() {
 			_, err := os.Stat(filepath.Join(dir, name))
 			if err == nil {
 				return up + name, nil

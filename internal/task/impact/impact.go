@@ -26,7 +26,7 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 	files.AddWarnings(report, after, withoutShownErrors(report, warnings))
 	report.Restorer = placeholderRestorer(before, after)
 
-	report.Notes = slices.Concat(report.Notes, after.Variants, omittedNotes(o.Checkout))
+	report.Notes = slices.Concat(report.Notes, after.Unused, omittedNotes(o.Checkout))
 
 	was, now := before.Workspace.Renderings(), after.Workspace.Renderings()
 	for _, r := range report.All() {
