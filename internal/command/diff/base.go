@@ -47,7 +47,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
 		Commands: commands, DelayExit: console.DelayExit,
 	})
-	if errors.As(err, new(revision.NotFileError)) {
+	if errors.As(err, new(revision.NotFileError)) || errors.As(err, new(revision.StalePathsError)) {
 		return nil, exit.UsageError(err)
 	}
 	if err != nil && mistake != nil {
@@ -66,7 +66,6 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		revision:   base,
 		isWhole:    fileflags.CoversProject(c.Settings, selected),
 		submodules: sides.Submodules,
-		stalePaths: sides.StalePaths,
 		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), LentClusters: lentClusters(sides)},
 	}, nil
 }

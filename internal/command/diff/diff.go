@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
@@ -229,7 +228,6 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout, ListsAllHosts: slices.ContainsFunc(r.outputs, drawsIdleHosts),
-		HasStalePaths: r.stalePaths != nil,
 	}
 	report, err := impact.CompareAll(before, after, options)
 	progress.Finish()
@@ -239,8 +237,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	r.noteNewCommands(ctx, env)
-	options.Progress = func(float64) {}
-	if err := r.applySettings(ctx, env, report, before, after, options); err != nil {
+	if err := r.applySettings(env, report, before, after); err != nil {
 		return err
 	}
 	policy, skipped := r.policy(report)
@@ -250,9 +247,6 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	out.Gate, out.RepositoryPath = r.judge(env, report, policy), env.Scope.Relative
 	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
-	if passes && r.stalePaths != nil {
-		return exit.UsageError(r.stalePaths)
-	}
 	if passes {
 		out.AddInputNotes(impact.UncheckedNotes(report).WithAdvice(r.shared.Advice)...)
 	}

@@ -1,9 +1,7 @@
 package diff
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -13,12 +11,9 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/revision"
-	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact"
 	"github.com/edsctl/edsctl/internal/task/impact/gate"
-	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
@@ -55,11 +50,8 @@ func (o *gateOptions) resolveLimits(cmd *cobra.Command, env *console.Process) er
 }
 
 // applySettings places the results in their environments, and adds the assertions that the change breaks.
-func (r *diffRun) applySettings(ctx context.Context, env *console.Process, report *result.Report, before, after side.Side, options match.Options) error {
+func (r *diffRun) applySettings(env *console.Process, report *result.Report, before, after side.Side) error {
 	o := impact.SettingsOptions{Declared: slices.Sorted(maps.Keys(r.environments)), ChecksAssertions: r.gated(), Name: r.name}
-	o.CompareWithout = func(isOmitted func(int, string) bool) (*result.Report, error) {
-		return r.compareWithout(ctx, isOmitted, options)
-	}
 	if r.checkout != nil {
 		o.Origins, o.IsWhole = r.checkout.Origins, r.isWhole && r.name == ""
 	}
@@ -79,33 +71,6 @@ func (r *diffRun) applySettings(ctx context.Context, env *console.Process, repor
 		}
 	}
 	return nil
-}
-
-// compareWithout compares the sides again, without some files, and without the renderings and meshes.
-func (r *diffRun) compareWithout(ctx context.Context, isOmitted func(side int, file string) bool, o match.Options) (*result.Report, error) {
-	apart := *r
-	apart.comparison = new(*r.comparison)
-	for i := range apart.sides {
-		s := &apart.sides[i]
-		isExcluded := s.Config.Input.Exclude
-		s.Config.Input.Exclude = func(name string) bool {
-			return isOmitted(i, workspace.AbsPath(name)) || isExcluded != nil && isExcluded(name)
-		}
-		s.Paths = slices.DeleteFunc(slices.Clone(s.Paths), func(name string) bool { return rendering.IsName(name) || isOmitted(i, workspace.AbsPath(name)) })
-		s.Config.Istio, s.Config.ParsedOnce = nil, nil
-	}
-
-	sides, errs := apart.readSides(ctx, [2][]string{})
-	if err := errors.Join(errs[:]...); err != nil {
-		return nil, err
-	}
-
-	o.Submodules = nil
-	if o.Checkout != nil {
-		o.Checkout = o.Checkout.WithoutChanges()
-	}
-	report, err := impact.CompareAll(sides[0], sides[1], o)
-	return report, cmp.Or(r.shared.Budget.Check(0), err)
 }
 
 // noteLooser says where a flag or a variable allows more than the environment does.

@@ -46,7 +46,6 @@ type comparison struct {
 	isWhole    bool // the paths cover the project
 	submodules []string
 	checkout   *match.Checkout
-	stalePaths error
 }
 
 // checkSides checks the number of sides of a diff without --base. Renderings stand for those that no argument names.

@@ -56,10 +56,10 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 
 func nameEnvironments(outcome *scenario.Outcome, environments workspace.Environments) {
 	for _, r := range slices.Concat(outcome.Results, outcome.Before, outcome.Swept, outcome.NotSwept) {
-		r.Environments = environments.Declared(r.File, r.Name)
+		r.Environments = environments.Of(r.File, r.Name)
 	}
 	for _, sweep := range outcome.Sweeps {
-		sweep.Environments = environments.Declared(sweep.File, sweep.Name)
+		sweep.Environments = environments.Of(sweep.File, sweep.Name)
 	}
 }
 

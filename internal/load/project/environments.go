@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
@@ -74,12 +75,11 @@ func (p *Projects) matchesAnything(ctx context.Context, name string) bool {
 	return err == nil
 }
 
-// ListedPaths returns the absolute paths of each environment.
-func (p *Projects) ListedPaths() [][]string {
-	if p.options.Settings == nil {
-		return nil
-	}
-	return grouping.Map(p.options.Settings.Environments, func(e config.Environment) []string {
-		return grouping.Map(e.Paths, func(listed config.Path) string { return filepath.Join(p.environments.dir, listed.Pattern) })
-	})
+// Environments returns those that the settings declare.
+func (p *Projects) Environments() []config.Environment { return p.options.Settings.Declared() }
+
+// PathsOf returns the absolute paths of an environment.
+func (p *Projects) PathsOf(name string) []string {
+	i := slices.IndexFunc(p.Environments(), func(e config.Environment) bool { return e.Name == name })
+	return grouping.Map(p.Environments()[i].Paths, func(listed config.Path) string { return filepath.Join(p.environments.dir, listed.Pattern) })
 }

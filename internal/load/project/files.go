@@ -219,3 +219,22 @@ func (p *Projects) spell(absolute string) string {
 	}
 	return filepath.ToSlash(absolute)
 }
+
+// Below returns the files of the project that lie in the directory of a file or below it, apart from hidden ones. They are spelt like that file.
+func (p *Projects) Below(ctx context.Context, file string) (names []string) {
+	root := p.Root(file)
+	if root == "" {
+		return nil
+	}
+
+	var all Files
+	p.addProject(ctx, &all, root, false)
+	dir := path.Dir(file)
+	for _, name := range all.Names {
+		relative, err := filepath.Rel(p.scope.Abs(dir), p.scope.Abs(name))
+		if relative = filepath.ToSlash(relative); err == nil && filepath.IsLocal(relative) && hiddenDirectoryOf(relative) == "" {
+			names = append(names, path.Join(dir, relative))
+		}
+	}
+	return names
+}

@@ -51,8 +51,6 @@ type Sides struct {
 	Checkout Checkout
 	// Submodules are those in the paths that were updated.
 	Submodules []string
-	// StalePaths is set if an environment lists a path that the new side lacks. The harm of its deletion is the more useful answer.
-	StalePaths error
 }
 
 // NotFileError is returned for a path that names a live source or standard input.
@@ -61,6 +59,11 @@ type NotFileError struct{ Path string }
 func (e NotFileError) Error() string {
 	return "--base compares files of the checkout, not " + source.RedactURL(e.Path)
 }
+
+// StalePathsError is returned if an environment lists a path that the new side lacks.
+type StalePathsError struct{ error }
+
+func (e StalePathsError) Unwrap() error { return e.error }
 
 // Resolve returns both sides of a comparison.
 func Resolve(ctx context.Context, o Options) (*Sides, error) {
@@ -106,8 +109,7 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 		}
 	}
 
-	s.StalePaths = o.checkEnvironments(ctx, s.New.Config)
-	return s, nil
+	return s, o.checkEnvironments(ctx, s.New.Config)
 }
 
 // configs returns the settings with which each side is read.

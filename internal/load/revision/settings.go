@@ -66,7 +66,10 @@ func (o *Options) newSettings(ctx context.Context) (*config.File, error) {
 // checkEnvironments fails if the new side lacks a path that its settings list.
 func (o *Options) checkEnvironments(ctx context.Context, now workspace.Config) error {
 	projects := project.New(&checkout.Scope{}, project.Options{Input: now.Input, Settings: now.Change.Settings})
-	return projects.CheckPaths(ctx, o.Base.Omits)
+	if err := projects.CheckPaths(ctx, o.Base.Omits); err != nil {
+		return StalePathsError{err}
+	}
+	return nil
 }
 
 func (o *Options) envFileNames() []string {

@@ -3,6 +3,7 @@ package workspace
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -12,15 +13,18 @@ import (
 // addAsides adds to the report on a file the requests that fail in its doubtful pairs, as warnings, and in its pairs with
 // assignments that are not selected.
 func (f *File) addAsides(report *validate.Report, filter NameFilter, options func() validate.Options) {
-	var asides []deployment.Aside
+	addFailures(report, grouping.Where(f.asides(), func(a deployment.Aside) bool { return filter.Selects(a.Resource) }), options)
+}
+
+func (f *File) asides() (asides []deployment.Aside) {
 	for _, name := range withFollowed([]*File{f}) {
 		asides = append(asides, f.Deployments.AsidesOf(name)...)
 	}
+	return asides
+}
 
+func addFailures(report *validate.Report, asides []deployment.Aside, options func() validate.Options) {
 	for _, aside := range asides {
-		if !filter.Selects(aside.Resource) {
-			continue
-		}
 		for _, finding := range validate.Run([]*eds.Resource{aside.Resource}, options()).Findings {
 			isKnown := func(other diag.Finding) bool {
 				return other.File == finding.File && other.Span == finding.Span && other.Message == finding.Message
@@ -36,4 +40,21 @@ func (f *File) addAsides(report *validate.Report, filter NameFilter, options fun
 			report.Findings = append(report.Findings, finding)
 		}
 	}
+}
+
+// Doubts returns the warnings about the doubtful pairs of some files, if the two sides of a Change have different settings. A scope
+// has only certain pairs, so new paths could otherwise hide the harm of the same change.
+func (inv *Inventory) Doubts(names map[string]bool) []diag.Finding {
+	if !inv.workspace.HasNewSettings() {
+		return nil
+	}
+
+	var report validate.Report
+	for _, f := range inv.Files {
+		if !f.Referenced && names[f.Name] {
+			asides := grouping.Where(f.asides(), func(a deployment.Aside) bool { return a.IsDoubtful })
+			addFailures(&report, asides, func() validate.Options { return inv.workspace.optionsFor(f) })
+		}
+	}
+	return report.Findings
 }

@@ -92,7 +92,9 @@ func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*inp
 
 // declared returns the directories of the builds that an environment lists, unless it lists another that includes them.
 func (b *builds) declared() (dirs []string) {
-	for _, paths := range b.w.projects.ListedPaths() {
+	projects := b.w.ownProjects()
+	for _, e := range projects.Environments() {
+		paths := projects.PathsOf(e.Name)
 		listed := slices.DeleteFunc(slices.Clone(b.all), func(build *kustomize.Build) bool { return !slices.Contains(paths, build.Dir) })
 		for _, build := range listed {
 			if !slices.ContainsFunc(listed, func(other *kustomize.Build) bool { return includes(other, build) }) {

@@ -11,7 +11,6 @@ import (
 	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -91,15 +90,8 @@ func (g *keyGroup) failAbsentKeys(f *File, report *validate.Report) {
 
 // missingFiles returns the paths that a file references in vain, by the places of their findings.
 func (f *File) missingFiles() map[findingPlace]string {
-	entries := slices.Concat(f.Resources, grouping.Map(f.Configs, func(c *eds.Config) *eds.Resource { return c.Entry }))
-	for _, r := range f.Resources {
-		if r.NamedBy != nil { // it has taken the place of the missing file
-			entries = append(entries, r.NamedBy)
-		}
-	}
-
 	missing := map[findingPlace]string{}
-	for _, entry := range entries {
+	for _, entry := range f.entries() {
 		for _, ref := range entry.References {
 			if ref.IsMissing() {
 				missing[findingPlace{ref.Problem.Rule, entry.File, ref.Problem.Span.Start}] = ref.Path

@@ -166,7 +166,10 @@ func (b *builds) searchOutside(ctx context.Context, open []*BuiltProxy) *search 
 
 func (b *builds) planned(p *BuiltProxy) plan.Build {
 	file := b.nameOf(p.build.File)
-	return plan.Build{Files: rootsOf(p.loaded.files), Locate: buildLocator(b.serving.projects, file, nil), LocateAsEarlier: buildLocator(b.w.projects, file, nil)}
+	return plan.Build{
+		Files: rootsOf(p.loaded.files), IsListed: len(p.Environments()) > 0,
+		Locate: buildLocator(b.serving.projects, file, nil), LocateAsEarlier: buildLocator(b.w.projects, file, nil),
+	}
 }
 
 // buildLocator places the files of a build. served may be nil.
@@ -208,12 +211,12 @@ func (b *builds) withServed(p *BuiltProxy, served plan.Served) *keyGroup {
 // link links the files of a group. The served ones keep their places, so that the nearest comes first.
 func (g *keyGroup) link(files []*File) {
 	if g.served == nil {
-		Link(files)
+		linkWith(files, plan.Settings{IsOneScope: true, Inputs: deployment.Inputs{Identify: g.builds.w.scope.Abs}})
 		return
 	}
 
 	b := g.builds
-	settings := plan.Settings{Locate: buildLocator(b.serving.projects, g.served.kustomization, g.served)}
+	settings := plan.Settings{Locate: buildLocator(b.serving.projects, g.served.kustomization, g.served), IsOneScope: true}
 	if b.serving.projects != b.w.projects {
 		settings.LocateAsEarlier = buildLocator(b.w.projects, g.served.kustomization, g.served)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/buildkeys"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -136,21 +137,6 @@ func (b *builds) withBuilds(rest *Inventory) (*Inventory, error) {
 // OtherInputs returns the inventory without the proxies of Built.
 func (inv *Inventory) OtherInputs() *Inventory { return cmp.Or(inv.otherInputs, inv) }
 
-// With returns a result of OtherInputs with the files of one proxy, which replace what it has of them.
-func (inv *Inventory) With(proxy *Inventory) *Inventory {
-	isOfProxy := grouping.Set(withFollowed(proxy.Files), func(name string) string { return name })
-	rest := new(*inv)
-	rest.Files = slices.DeleteFunc(slices.Clone(inv.Files), func(f *File) bool { return isOfProxy[f.Name] })
-	rest.Assignments = slices.DeleteFunc(slices.Clone(inv.Assignments), func(a Assignment) bool { return isOfProxy[a.File] })
-
-	all := join(rest, proxy)
-	if inv.Parts != nil {
-		all.Parts = maps.Clone(inv.Parts)
-		all.Parts[""] = inv.Parts[""].With(proxy)
-	}
-	return all
-}
-
 // join returns an inventory with the content of several. The first decides all else.
 func join(inventories ...*Inventory) *Inventory {
 	all := new(*inventories[0])
@@ -199,8 +185,46 @@ func (p *BuiltProxy) Load(ctx context.Context) (*Inventory, *Workspace, error) {
 // Dirs returns the directories of the builds that have its keys.
 func (p *BuiltProxy) Dirs() []string { return grouping.Distinct(p.dirs) }
 
-// IsServed reports whether a file is none of its keys, but comes from outside its build.
-func (p *BuiltProxy) IsServed(file string) bool { return p.served.has(file) }
+// Environments returns those that list its kustomization.
+func (p *BuiltProxy) Environments() []string {
+	return p.builds.w.EnvironmentsListing(p.builds.nameOf(p.build.File))
+}
+
+// OwnFiles returns the names of the files with its Envoy configuration, without those that come from outside its build.
+func (p *BuiltProxy) OwnFiles(ctx context.Context) []string {
+	names := withFollowed(grouping.Where(p.load(ctx).files, (*File).IsConfiguration))
+	return slices.DeleteFunc(grouping.Distinct(names), p.served.has)
+}
+
+// DeparturesFrom returns the keys of an earlier version that are now inferred to come from outside the build.
+// was and now are what Load has returned for each.
+func (p *BuiltProxy) DeparturesFrom(earlier *BuiltProxy, was, now *Inventory) []plan.Departure {
+	if p.served == nil || len(p.Environments()) > 0 {
+		return nil
+	}
+
+	keys := grouping.Where(was.Files, func(f *File) bool { return !earlier.served.has(f.Name) })
+	departures := plan.Outsourced(rootsOf(keys), rootsOf(now.Files), p.served.has)
+	for i, d := range departures {
+		departures[i].Declared = grouping.Map([]string{p.Dir, d.MovedTo}, p.builds.w.projects.InSettings)
+	}
+	return departures
+}
+
+// SeparatedFrom returns the files that an earlier version was inferred to get, and that only new settings keep from this one.
+func (p *BuiltProxy) SeparatedFrom(ctx context.Context, earlier *BuiltProxy) []string {
+	if !p.builds.w.HasNewSettings() {
+		return nil
+	}
+	return grouping.Where(earlier.ServedFiles(ctx), func(name string) bool {
+		return !p.served.has(name) && p.builds.w.exists(name) && len(earlier.builds.w.EnvironmentsListing(name)) == 0
+	})
+}
+
+// ServedFiles returns the names of the others.
+func (p *BuiltProxy) ServedFiles(ctx context.Context) []string {
+	return grouping.Where(namesOf(p.load(ctx).files), p.served.has)
+}
 
 // HasOwnError reports whether one of its files has an error, whatever it is deployed with. The proxy must have been loaded.
 func (p *BuiltProxy) HasOwnError(file string) bool {

@@ -128,13 +128,9 @@ func (c *Change) locators(w *Workspace, files []*File, s *search) (earlier, own 
 	}
 }
 
-// ownProjects places files under the settings of their own side of a Change.
-func (w *Workspace) ownProjects() *project.Projects {
-	c := w.config.Change
-	if c == nil || c.Settings == w.config.Settings || w.config.Input.Tree == c.Old {
-		return w.projects
-	}
-	return project.New(w.scope, project.Options{Input: w.config.Input, Settings: c.Settings})
+// HasNewSettings reports whether the two sides of a Change exclude other paths, or declare other environments.
+func (w *Workspace) HasNewSettings() bool {
+	return w.config.Change != nil && w.config.Change.Settings != w.config.Settings
 }
 
 // isOutsidePaths reports whether f is a neighbour in a Change, and one of its files is read only for that reason.

@@ -8,6 +8,7 @@
 //  2. Read parses each input, together with the files that it references. This is one recursion.
 //     - The loader: read_*.go, load.go, references*.go, confine.go, stand_in.go, misshapen.go and manifest_*.go.
 //     - What is no plain configuration: captured.go, logs.go, generator.go, client_status.go and unrelated.go.
+//     - The paths of declared environments: environment_paths.go and readings.go.
 //     - Placeholders: variables.go and template*.go.
 //     - Facts from outside a file: cluster.go for --cluster.
 //     - The keys of Kustomize builds, each proxy of which is an environment: builds*.go. The planner adds what it lacks.
@@ -21,6 +22,7 @@
 //  6. The result has one of three forms:
 //     - Findings: validate.go, findings.go, assertions.go and names.go.
 //     - Resources to simulate or compare: inventory.go, assignment.go, proxies.go, copies.go and file_kind.go.
+//       scopes*.go gives a comparison each declared environment by itself.
 //     - Files to edit: editable*.go and uses.go.
 //
 // The remaining files make the notes and errors that go with a result: config_notes.go, pairs.go, path_errors.go, settings.go,

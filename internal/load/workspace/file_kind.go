@@ -14,3 +14,8 @@ func (f *File) IsDesiredState() bool {
 	isFromProxy := f.Pages != nil || f.Log != nil || f.IsClientStatus()
 	return !isFromProxy && !f.IsTranslation() && !f.Unevaluated()
 }
+
+// IsConfiguration reports whether a file was read as Envoy configuration.
+func (f *File) IsConfiguration() bool {
+	return (!f.Skipped || len(f.Configs) > 0) && !f.Unevaluated()
+}

@@ -91,5 +91,8 @@ func (inv *Inventory) Text(name string) []byte {
 			}
 		}
 	}
+	if inv.elsewhere != nil {
+		return inv.elsewhere.Text(name)
+	}
 	return nil
 }

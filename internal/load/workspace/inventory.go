@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -40,6 +41,9 @@ type Inventory struct {
 	// Built has the proxies of the project's Kustomize builds. The fields above have the content of the selected ones.
 	Built []*BuiltProxy
 
+	workspace       *Workspace
+	planned         *plan.Result // of the files outside builds and renderings; nil for a part of the input
+	elsewhere       *Inventory   // has the texts that this one lacks; see Empty
 	builds          *builds
 	otherInputs     *Inventory
 	configs         map[string]*File // by the file that holds a bootstrap, listener or route configuration
@@ -60,6 +64,7 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	var errs []error
 	inv := &Inventory{Mesh: p.mesh, Notes: slices.Concat(p.mesh.Notes, emptyRenderings(p.files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
 	inv.isCompared, inv.leftOut, inv.Unused = w.config.Compared, p.leftOut, p.unused
+	inv.workspace, inv.planned = w, p.planned
 	groupResponses(p.files, (*File).simulationOptions)
 	for _, f := range p.files {
 		inv.Files = append(inv.Files, f)

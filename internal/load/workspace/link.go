@@ -33,8 +33,8 @@ func (w *Workspace) link(inputs, neighbours []*File, s *search, earlier *plan.Re
 	tolerateEmptyLists(inputs)
 
 	settings := plan.Settings{Locate: w.locator(w.projects, all, s), Earlier: earlier, Unreadable: unreadableAmong(inputs, s)}
-	if c := w.config.Change; c != nil && c.Settings != w.config.Settings {
-		settings.LocateAsEarlier, settings.Locate = c.locators(w, all, s)
+	if w.HasNewSettings() {
+		settings.LocateAsEarlier, settings.Locate = w.config.Change.locators(w, all, s)
 	}
 	settings.Inputs = deployment.Inputs{Identify: w.identify, InSettings: w.inSettings(inputs)}
 	if w.config.Change == nil {
@@ -70,7 +70,7 @@ func unreadableAmong(inputs []*File, s *search) []plan.Unreadable {
 }
 
 func planFor(files []*File, settings plan.Settings) *plan.Result {
-	settings.Inputs.Registries = registriesOf(files)
+	settings.Inputs.Registries, settings.ReadFor = registriesOf(files), readingsAmong(files)
 	return plan.Link(rootsOf(files), settings)
 }
 

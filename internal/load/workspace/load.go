@@ -60,6 +60,8 @@ type File struct {
 	// selection is set if the inputs were linked with neighbours. alone is then what the file had without them.
 	selection *selection
 	alone     *eds.File
+	// readFor has the environments for which the file was read, if it has other readings.
+	readFor []string
 	// isNeighbour is set if the file is no input, but was found by a search.
 	isNeighbour bool
 	// hasStandIn is set for a template among the inputs if a neighbour with samples, which isStandIn, takes its place in linking.
@@ -118,7 +120,7 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 	}
 
 	f.isManifest = k8s.IsManifest(data)
-	f.File = w.loaderFor(f.Profile, f.isManifest).Load(name, data, named)
+	f.File = w.readerOf(name, data).loaderFor(f.Profile, f.isManifest).Load(name, data, named)
 	if f.isManifest {
 		f.Manifests = followedManifests(f.File)
 	}
@@ -240,7 +242,8 @@ func (w *Workspace) parseOpened(ctx context.Context, f *File) {
 	}
 }
 
-// Load reads the inputs in parallel and links them to each other. The result is in the order of the inputs.
+// Load reads the inputs in parallel and links them to each other. The result is in the order of the inputs, and ends
+// with the further readings of files that several environments list.
 func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 	files := w.readAll(ctx, inputs)
 	w.Link(files)
@@ -265,7 +268,7 @@ func referencedFiles(files []*File) map[*File]*reference {
 
 	absPath := checkout.AbsPaths()
 	var bootstraps, others []*File
-	byPath := map[string]*File{}
+	byPath := map[string][]*File{} // the readings of each
 	for _, f := range files {
 		if len(f.Bootstraps()) > 0 {
 			bootstraps = append(bootstraps, f)
@@ -273,7 +276,7 @@ func referencedFiles(files []*File) map[*File]*reference {
 		}
 		others = append(others, f)
 		if followed[filepath.Base(f.Name)] {
-			byPath[absPath(f.Name)] = f
+			byPath[absPath(f.Name)] = append(byPath[absPath(f.Name)], f)
 		}
 	}
 
@@ -283,8 +286,10 @@ func referencedFiles(files []*File) map[*File]*reference {
 			continue
 		}
 		for _, name := range f.plainFollowed() {
-			if target := byPath[absPath(name)]; target != nil && target != f && found[target] == nil {
-				found[target] = &reference{f, name}
+			for _, target := range byPath[absPath(name)] {
+				if target.Name != f.Name && found[target] == nil {
+					found[target] = &reference{f, name}
+				}
 			}
 		}
 	}

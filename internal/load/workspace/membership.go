@@ -80,7 +80,7 @@ func (w *Workspace) isDeclared(name string) bool {
 	return false
 }
 
-// Environments says which environments have the files and assignments of some inputs.
+// Environments says which environments have the files and assignments of some inputs. The zero value has none.
 type Environments struct {
 	w       *Workspace
 	readers map[string][]*File // the inputs that lead to each file
@@ -99,11 +99,23 @@ func (w *Workspace) Environments(inputs []*File) Environments {
 	return e
 }
 
+// Environments indexes the files of the inventory.
+func (inv *Inventory) Environments() Environments {
+	if inv.workspace == nil || len(inv.workspace.config.Settings.Declared()) == 0 {
+		return Environments{}
+	}
+	return inv.workspace.Environments(inv.Files)
+}
+
 // Has reports whether a file is among the inputs, or referenced by one.
 func (e Environments) Has(file string) bool { return len(e.readers[file]) > 0 }
 
 // Of returns the sorted names of the environments that have an assignment or, if the file has none of that name, the file.
 func (e Environments) Of(file, assignment string) []string {
+	if e.w == nil {
+		return nil
+	}
+
 	readers := e.readers[file]
 	if len(readers) == 0 {
 		readers = []*File{{File: &eds.File{Name: file}}}
@@ -157,3 +169,6 @@ func EnvironmentSuffix(names []string) string {
 
 // Settings returns those of the project, or nil.
 func (w *Workspace) Settings() *config.File { return w.config.Settings }
+
+// InSettings spells a file as the settings would. It returns "" for one that is in no project.
+func (w *Workspace) InSettings(name string) string { return w.projects.InSettings(name) }

@@ -25,6 +25,7 @@ type part struct {
 	mesh      Mesh         // of all parts; only the first has it
 	leftOut   leftOutFiles // likewise
 	unused    diag.Notes   // likewise
+	planned   *plan.Result // likewise
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
@@ -73,6 +74,7 @@ func (l *partsLoading) read(ctx context.Context) {
 func (l *partsLoading) finish(ctx context.Context) ([]*part, error) {
 	direct := l.parts[0]
 	direct.files, direct.leftOut, direct.unused = l.inputs, l.leftOut(), l.unusedNotes()
+	direct.planned = l.planned
 	l.checkNames(l.inputs, append(grouping.Distinct(l.builds.serving.waiting), l.neighbours...))
 	for _, p := range l.parts[1:] {
 		l.Link(p.files)
@@ -117,6 +119,7 @@ func (w *Workspace) inventoryOfOthers(parts []*part) (*Inventory, error) {
 		return w.newInventory(parts[0])
 	}
 	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}, leftOut: parts[0].leftOut, Unused: parts[0].unused}
+	all.workspace, all.planned = w, parts[0].planned
 	var errs []error
 	for _, p := range parts {
 		inv, err := w.newInventory(p)

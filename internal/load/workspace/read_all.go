@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/edsctl/edsctl/internal/base/parallel"
@@ -19,8 +20,22 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 	step, done := w.config.Progress(len(inputs))
 	defer done()
 
+	var readings sync.Map // the further ones of a *File
+	withReadings := func() []*File {
+		all := slices.Clone(files)
+		for _, f := range files {
+			if further, isKnown := readings.Load(f); isKnown {
+				all = append(all, further.([]*File)...)
+			}
+		}
+		return all
+	}
+
 	finish := func(f *File) {
 		w.parseOpened(ctx, f)
+		if further := w.otherReadings(f, func(reader *Workspace) *File { return reader.Parse(f.Name, f.original, f.Named) }); len(further) > 0 {
+			readings.Store(f, further)
+		}
 		w.scanManifest(f)
 		if f.Skipped && len(f.Configs) == 0 { // most files of a repository: do not keep them in memory
 			f.Data, f.original, f.Docs, f.Embedded = nil, nil, nil, nil
@@ -60,9 +75,10 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 		}
 	})
 
-	for next := nextToParse(files); len(next) > 0; next = nextToParse(files) {
+	for next := nextToParse(withReadings()); len(next) > 0; next = nextToParse(withReadings()) {
 		parallel.For(len(next), 0, func(i int) { finish(next[i]) })
 	}
+	files = withReadings()
 	shareReferenced(files)
 	return files
 }

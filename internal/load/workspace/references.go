@@ -21,8 +21,8 @@ import (
 type PathMapping struct{ From, To string }
 
 // ReadReferenced reads a file that the configuration in another file references, and returns the path at which it was found.
-// Unless Config.PathMap translates the path, it tries the whole path, and then its longest ending in the nearest directory at or
-// above that other file.
+// Unless Config.PathMap translates the path, it tries the paths of the workspace's environment, the whole path, and then its longest
+// ending in the nearest directory at or above that other file.
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	if w.keys != nil {
 		if found, text, isKnown, err := w.keys.readReferenced(name); isKnown {
@@ -31,6 +31,11 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	}
 
 	name, candidates := w.placesOf(from, name)
+	return w.readFirst(from, name, candidates)
+}
+
+// readFirst reads the first of some places for a referenced path that has a file.
+func (w *Workspace) readFirst(from, name string, candidates iter.Seq[string]) (string, []byte, error) {
 	missing := fs.ErrNotExist
 	var passed []string
 	for place := range candidates {
@@ -72,7 +77,16 @@ func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 	}
 
 	return name, func(yield func(string) bool) {
-		isAbsolute := filepath.IsAbs(name) || path.IsAbs(clean)
+		if listed := w.findInEnvironment(w.environment, from, clean); listed == "" || yield(listed) {
+			w.placesNear(from, clean)(yield)
+		}
+	}
+}
+
+// placesNear returns the places for a clean reference that the file which has it can show by itself.
+func (w *Workspace) placesNear(from, clean string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		isAbsolute := filepath.IsAbs(clean) || path.IsAbs(clean)
 		comesFirst := w.config.Root == "" || w.isBelow(w.config.Root, clean)
 		if isAbsolute && comesFirst && !yield(clean) {
 			return

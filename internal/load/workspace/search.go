@@ -239,27 +239,32 @@ func (s *search) decode(texts []*text) {
 		}
 		next := slices.DeleteFunc(slices.Clone(texts), func(t *text) bool { return turnOf(t) != turn || isLoaded[s.scope.Abs(t.name)] })
 
-		files := make([]*File, len(next))
+		files := make([][]*File, len(next))
 		parallel.For(len(next), 0, func(i int) { files[i] = s.decodeOne(next[i]) })
-		for _, f := range files {
+		for _, f := range slices.Concat(files...) {
 			s.add(f)
 		}
 	}
 }
 
-// decodeOne returns nil for a file that must not be shown.
-func (s *search) decodeOne(t *text) *File {
+// decodeOne returns the readings of a text, and none for a file that must not be shown.
+func (s *search) decodeOne(t *text) []*File {
 	if s.confine(t.name, t.name, t.source) != nil {
 		return nil
 	}
-	f := s.withHarmlessSamples(s.Parse(t.name, t.source, false))
-	f.isNeighbour = true
-	return f
+	parse := func(reader *Workspace) *File {
+		own := new(*s)
+		own.Workspace = reader
+		f := own.withHarmlessSamples(own.Parse(t.name, t.source, false))
+		f.isNeighbour = true
+		return f
+	}
+	first := parse(s.Workspace)
+	return append([]*File{first}, s.otherReadings(first, parse)...)
 }
 
 func (s *search) add(f *File) {
 	switch {
-	case f == nil:
 	case f.Unevaluated():
 		s.unusable = append(s.unusable, f)
 		if s.followTemplate(f) {
@@ -276,7 +281,7 @@ func (s *search) add(f *File) {
 func (s *search) neighbours(inputs []*File) []*File {
 	referenced := referencedFiles(slices.Concat(inputs, s.found))
 	neighbours := slices.DeleteFunc(slices.Clone(s.found), func(f *File) bool { return referenced[f] != nil })
-	slices.SortFunc(neighbours, func(a, b *File) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortStableFunc(neighbours, func(a, b *File) int { return strings.Compare(a.Name, b.Name) })
 	return neighbours
 }
 

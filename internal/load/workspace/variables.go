@@ -98,6 +98,9 @@ func (w *Workspace) readSubstituted(from, name string) (string, []byte, error) {
 		if template, text := w.findTemplate(from, name); template != "" {
 			return w.readStandIn(template, text, name)
 		}
+		if below, text, belowErr := w.readBelow(from, name); !errors.Is(belowErr, fs.ErrNotExist) {
+			found, data, err = below, text, belowErr
+		}
 	}
 	if err != nil {
 		return found, data, err

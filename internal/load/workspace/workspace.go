@@ -126,6 +126,11 @@ type Workspace struct {
 	clientSigns   *sync.Map // the *clientsigns.Signs of each directory
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
+	declared    *declaredPaths
+	environment *environment              // set if the workspace reads files for one
+	readers     memo[*Workspace]          // for each declared environment; see inDeclared
+	below       memo[map[string][]string] // the project's files below a directory, by their base names
+
 	keys             *keySource // set if the workspace reads one proxy of a Kustomize build
 	directoriesAbove memo[[]string]
 	keyIndex         keyIndex
@@ -188,7 +193,7 @@ func newWorkspace(c Config) *Workspace {
 		config:   c, scope: scope, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, templates: map[string]map[string][]string{},
 		clientSigns: &sync.Map{}, members: &sync.Map{},
-		unlinked: &sync.Map{},
+		unlinked: &sync.Map{}, declared: &declaredPaths{},
 	}
 }
 
@@ -200,6 +205,7 @@ func (w *Workspace) derive() *Workspace {
 	derived.projects, derived.earlier, derived.members = w.projects, w.earlier, w.members
 	derived.sampled, derived.variables = w.sampled, w.variables
 	derived.unlinked, derived.ignoresKeys = w.unlinked, w.ignoresKeys
+	derived.declared, derived.environment = w.declared, w.environment
 	return derived
 }
 

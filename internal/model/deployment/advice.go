@@ -2,6 +2,8 @@ package deployment
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -30,6 +32,14 @@ func (files Inference) Advice() string {
 	const format = "%s was paired with %s by name. If one is not deployed, add `exclude: [%s]` or `exclude: [%s]` to .edsctl.yaml. " +
 		"If they are deployed apart, add `environments: {a: {paths: [%s]}, b: {paths: [%s]}}`"
 	return fmt.Sprintf(format, files.Answer, files.Asker, excluded(files.Answer), excluded(files.Asker), globsOf(answering...), globsOf(asking...))
+}
+
+// Declaration returns the settings for some environments, given the paths of each by its name.
+func Declaration(paths map[string][]string) string {
+	entries := grouping.Map(slices.Sorted(maps.Keys(paths)), func(name string) string {
+		return globsOf(name) + ": {paths: [" + globsOf(paths[name]...) + "]}"
+	})
+	return "`environments: {" + strings.Join(entries, ", ") + "}`"
 }
 
 var (

@@ -14,6 +14,12 @@ func (d *Deployment) RoutedClusters() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(senders)), func(name string) bool { return len(d.Senders(name)) == 0 })
 }
 
+// ClusterNames returns the sorted names of its own clusters, and of those that its routes were paired with.
+func (d *Deployment) ClusterNames() []string {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(d.clusters)), maps.Keys(d.reached))
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
 // HasTemplatedCluster reports whether the name of a cluster has a placeholder, and so may become any. d may be nil.
 func (d *Deployment) HasTemplatedCluster() bool {
 	if d == nil {

@@ -64,21 +64,6 @@ type Home struct {
 	IsRequested bool
 }
 
-// Need is what an environment must list: the assignment of an EDS cluster that it routes to, or the routes that a listener requests.
-// One of the names is set.
-type Need struct{ Cluster, Routes string }
-
-// Supply says whether an environment meets a Need.
-type Supply struct {
-	Environment string
-	Name        string // that it asks for
-	IsMet       bool
-	// One of these meets the need. IsLoaded is set if a reference leads to it, and not only its name.
-	Hosts    *eds.Resource
-	Routes   Part
-	IsLoaded bool
-}
-
 // Links says which resources are deployed together. A cluster without a Use keeps the hosts that it was loaded with, and gets the
 // routes of its own bootstrap.
 type Links struct {
@@ -92,8 +77,8 @@ type Links struct {
 	HasServedListeners map[*eds.Bootstrap]bool
 	// Replaced has the messages that every environment which lists them replaces.
 	Replaced map[proto.Message]bool
-	// Supplies has the environments with each need.
-	Supplies map[Need][]Supply
+	// WithoutHosts has the clusters that get no assignment in an environment which routes to them.
+	WithoutHosts map[proto.Message]bool
 }
 
 // Inputs describes the linked files, by their names. The zero value suits files that are all reported.

@@ -209,14 +209,19 @@ func (s *Set) IsSpare(r *eds.Resource) bool {
 	return own != nil && own.Origin == LastResort && s.hasOwnHosts(r)
 }
 
-// HasHosts reports whether a cluster was paired with any assignment.
-func (d *Deployment) HasHosts(cluster *eds.Resource) bool {
-	return slices.ContainsFunc(d.usesOf(cluster), func(u *use) bool { return u.Hosts != nil })
+// HostsOf returns the assignments that a cluster was paired with.
+func (d *Deployment) HostsOf(cluster *eds.Resource) (hosts []*eds.Resource) {
+	for _, u := range d.usesOf(cluster) {
+		if u.Hosts != nil {
+			hosts = append(hosts, u.resource)
+		}
+	}
+	return hosts
 }
 
 // WaitsForHosts reports whether a cluster has no assignment of its own, or none in an environment that routes to it.
 func (s *Set) WaitsForHosts(cluster *eds.Resource) bool {
-	return !s.hasOwnHosts(cluster) || slices.ContainsFunc(s.links.Supplies[Need{Cluster: cluster.ClusterName()}], func(in Supply) bool { return !in.IsMet })
+	return !s.hasOwnHosts(cluster) || s.links.WithoutHosts[cluster.Cluster.Message]
 }
 
 // hasOwnHosts reports whether a cluster has an assignment that is more than its last resort.

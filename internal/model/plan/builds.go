@@ -18,7 +18,8 @@ import (
 
 // Build is the keys of one proxy.
 type Build struct {
-	Files []*eds.File
+	Files    []*eds.File
+	IsListed bool // an environment has its kustomization
 	// These are like those of Settings. See InBuild.
 	Locate, LocateAsEarlier func(file string) Place
 }
@@ -67,18 +68,17 @@ type Serving struct {
 // Serve finds those of some files that are deployed with each build. With Settings.LocateAsEarlier, a build gets the files of both
 // plans, so that Link can tell its doubtful pairs.
 func Serve(builds []Build, outside []*eds.File, s Settings) *Serving {
-	x := newIndex(outside, s.Locate, builds...)
-	x.unreadable = s.Unreadable
+	x := s.index(outside, s.Locate, builds...)
 	all := x.pairAll(s.Earlier.follow(x), false)
 	users := make(users, len(x.items))
 	users.add(all)
 
 	if s.LocateAsEarlier != nil {
-		asEarlier := grouping.Map(builds, func(b Build) Build { return Build{Files: b.Files, Locate: b.LocateAsEarlier} })
-		users.add(newIndex(outside, s.LocateAsEarlier, asEarlier...).pairAll(&history{}, false))
+		asEarlier := grouping.Map(builds, func(b Build) Build { return Build{Files: b.Files, IsListed: b.IsListed, Locate: b.LocateAsEarlier} })
+		users.add(s.index(outside, s.LocateAsEarlier, asEarlier...).pairAll(&history{}, false))
 	}
 
-	serving := &Serving{Builds: make([]Served, len(builds)), LacksHosts: all.buildsWithoutHosts(), IsExclusive: map[string]bool{}, Record: &Record{x.items, all}}
+	serving := &Serving{Builds: make([]Served, len(builds)), LacksHosts: all.buildsWithoutHosts(), IsExclusive: map[string]bool{}, Record: x.record(all)}
 	for _, items := range grouping.By(grouping.Where(x.items, func(i *item) bool { return i.build == nil }), func(i *item) string { return i.rootName }) {
 		if len(ofKind(items, proxyKind)) == 0 {
 			serving.addFile(items, users)
@@ -179,8 +179,9 @@ func (users users) addPair(b *build, ends ...*item) {
 
 // build is a Build in an index.
 type build struct {
-	number int
-	has    map[identity]bool
+	number   int
+	has      map[identity]bool
+	isListed bool // by an environment, which then has all that it gets
 }
 
 func (x *index) addBuild(number int, from Build) {
@@ -189,7 +190,7 @@ func (x *index) addBuild(number int, from Build) {
 		own.addFile(f)
 	}
 
-	b := &build{number, map[identity]bool{}}
+	b := &build{number, map[identity]bool{}, from.IsListed}
 	for _, i := range own.items[len(x.items):] {
 		i.build = b
 		b.has[identity{i.kind, i.name}] = true
@@ -202,7 +203,7 @@ func (b *build) admits(other *item) bool {
 	switch {
 	case b == nil || other.build != nil:
 		return b == nil || other.build == b
-	case other.home != nil:
+	case other.home != nil, b.isListed && !other.isListed():
 		return false
 	}
 	return !b.has[identity{other.kind, other.name}] || other.isListed()

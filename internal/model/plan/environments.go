@@ -1,7 +1,9 @@
 package plan
 
 import (
+	"cmp"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -17,6 +19,8 @@ func (i *item) isListed() bool { return i == nil || len(i.at.Listings)+len(i.roo
 type member struct {
 	*item
 	layer int
+	// isForeign is set if only a file of other environments loads it. It is then served to this one.
+	isForeign bool
 }
 
 // environment is one that lists any item.
@@ -28,24 +32,62 @@ type environment struct {
 
 // environmentsOf returns those of some items, in the order of their names.
 func environmentsOf(items []*item) []environment {
-	members := map[string][]member{}
+	type reading struct{ environment, file string }
+	readers := map[reading]*position{} // a listed file through which an environment gets another
 	for _, i := range items {
-		layers := map[string]int{}
-		for _, l := range slices.Concat(i.root.Listings, i.at.Listings) {
-			layers[l.Environment] = max(layers[l.Environment], l.Layer)
-		}
-		for name, layer := range layers {
-			members[name] = append(members[name], member{i, layer})
+		for _, l := range i.root.Listings {
+			readers[reading{l.Environment, i.file}] = i.root
 		}
 	}
 
+	members := map[string][]member{}
+	for _, i := range items {
+		layers := map[string]int{}
+		for _, l := range i.root.Listings {
+			layers[l.Environment] = max(layers[l.Environment], l.Layer)
+		}
+		for _, l := range i.at.Listings {
+			own := reading{l.Environment, i.file}
+			if len(i.root.Listings) > 0 {
+				readers[own] = cmp.Or(readers[own], i.root)
+			}
+			if _, isMember := layers[l.Environment]; isMember || len(i.root.Listings) == 0 || readers[own] == i.root {
+				layers[l.Environment] = max(layers[l.Environment], l.Layer)
+			}
+		}
+		for name, layer := range layers {
+			members[name] = append(members[name], member{i, layer, len(i.root.Listings) > 0 && !i.root.isListedIn(name)})
+		}
+	}
 	return grouping.Map(slices.Sorted(maps.Keys(members)), func(name string) environment {
-		return environment{name, members[name], deployed(members[name])}
+		return environment{name, members[name], deployed(withoutShadowed(members[name]))}
 	})
 }
 
+// withoutShadowed leaves out the files that nothing loads, because a reference finds a file of that name in a later path.
+func withoutShadowed(members []member) []member {
+	type title struct {
+		kind kind
+		base string
+	}
+	loadedFrom := map[title]int{}
+	for _, m := range members {
+		if t := (title{m.kind, path.Base(m.file)}); m.file != m.rootName && !m.isForeign {
+			loadedFrom[t] = max(loadedFrom[t], m.layer)
+		}
+	}
+
+	isShadowed := map[string]bool{}
+	for _, m := range members {
+		if (m.isServed() || m.isForeign) && m.layer < loadedFrom[title{m.kind, path.Base(m.file)}] {
+			isShadowed[m.file] = true
+		}
+	}
+	return grouping.Where(members, func(m member) bool { return !isShadowed[m.rootName] && (!m.isForeign || !isShadowed[m.file]) })
+}
+
 func (x *index) pairEnvironments() pairs {
-	all := pairs{replaced: map[*item]bool{}, supplies: map[deployment.Need][]deployment.Supply{}}
+	all := pairs{replaced: map[*item]bool{}, withoutHosts: map[*item]bool{}}
 	for _, e := range x.environments {
 		for _, m := range e.members {
 			all.replaced[m.item] = true
@@ -58,7 +100,11 @@ func (x *index) pairEnvironments() pairs {
 		}
 		own := infer(e.deployed, terms{})
 		all.addDeclared(own, e.name)
-		all.addSupplies(own, e)
+		for _, l := range own.links {
+			if l.hosts == nil {
+				all.withoutHosts[l.cluster.original] = true
+			}
+		}
 	}
 	return all
 }
@@ -135,38 +181,6 @@ func (all *pairs) addDeclared(own pairs, environment string) {
 	}
 	for _, l := range own.links {
 		all.links = append(all.links, link{l.routes.original, original(l.use), declared})
-	}
-}
-
-// addSupplies records what the listeners and the routed clusters of an environment need, and whether they get it.
-func (all *pairs) addSupplies(own pairs, e environment) {
-	add := func(need deployment.Need, name string, answer *item) {
-		supply := deployment.Supply{Environment: e.name, Name: name, IsMet: answer != nil}
-		supply.IsLoaded = answer != nil && !answer.original.isServed()
-		switch {
-		case answer == nil:
-		case answer.kind == hostsKind:
-			supply.Hosts = answer.resource
-		default:
-			supply.Routes = answer.part()
-		}
-		all.supplies[need] = append(all.supplies[need], supply)
-	}
-
-	for _, l := range own.links {
-		if l.cluster.service != "" {
-			add(deployment.Need{Cluster: l.cluster.name}, l.cluster.service, l.hosts)
-		}
-	}
-
-	answers := map[want]*item{}
-	for _, r := range own.requests {
-		answers[wantOf(r.listener, r.routes)] = r.routes
-	}
-	for _, l := range ofKind(e.deployed, listenerKind) {
-		for _, name := range l.requests() {
-			add(deployment.Need{Routes: name}, name, answers[want{l, identity{routesKind, name}}])
-		}
 	}
 }
 

@@ -2,24 +2,27 @@ package plan
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 )
 
 // This file turns pairs of items into the links that package deployment applies.
 
 func (all pairs) export() deployment.Links {
-	links := deployment.Links{Uses: exportUses(all.uses, all.links), Replaced: map[proto.Message]bool{}, Supplies: all.supplies}
-	for i := range all.replaced {
-		links.Replaced[i.message] = true
-	}
+	links := deployment.Links{Uses: exportUses(all.uses, all.links), Replaced: messagesOf(all.replaced), WithoutHosts: messagesOf(all.withoutHosts)}
 	for _, r := range all.preferredRequests() {
 		links.Requests = append(links.Requests, deployment.Request{Listener: r.listener.part(), Routes: r.routes.part(), Evidence: r.Evidence})
 	}
 	return links
+}
+
+func messagesOf(items map[*item]bool) map[proto.Message]bool {
+	return grouping.Set(slices.Collect(maps.Keys(items)), func(i *item) proto.Message { return i.message })
 }
 
 // preferredRequests returns each request once. A listener's first for each name is the one that gives it its routes.

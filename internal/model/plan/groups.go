@@ -21,6 +21,8 @@ import (
 type grouper struct {
 	homes  map[proto.Message]deployment.Home
 	claims map[deployment.Group]claims
+	// isOneScope makes all items prefer one group to that of their directory.
+	isOneScope bool
 
 	routesOf   map[*item][]*item // of each listener
 	requesters map[*item][]*item // the reverse
@@ -44,6 +46,7 @@ func (x *index) group(all pairs, links *deployment.Links) {
 	}
 
 	g := newGrouper(all)
+	g.isOneScope = x.isOneScope
 	for _, i := range x.openItems() {
 		if i.home != nil {
 			g.claim(deployment.Group{Bootstrap: i.home.bootstrap}, g.claimsOf(i))
@@ -82,7 +85,7 @@ func (x *index) group(all pairs, links *deployment.Links) {
 	links.Homes, links.HasServedListeners, links.HomesOfEmpty = g.homes, hasServedListeners, map[string]deployment.Group{}
 	for _, file := range x.empty {
 		at := x.positionOf(file)
-		links.HomesOfEmpty[file] = cmp.Or(withListeners[at.directory], directoryGroup(at))
+		links.HomesOfEmpty[file] = cmp.Or(withListeners[at.directory], g.defaultGroup(at))
 	}
 }
 
@@ -150,7 +153,7 @@ func (g *grouper) place(items, receivers []*item, preferred ...deployment.Group)
 
 	at := items[0].at
 	home.Group = deployment.Group{Key: at.areas[len(at.areas)-1]}
-	options := append(preferred, directoryGroup(at))
+	options := append(preferred, g.defaultGroup(at), directoryGroup(at))
 	if i := slices.IndexFunc(options, func(option deployment.Group) bool { return g.hasRoom(option, wanted) }); i >= 0 {
 		home.Group = options[i]
 	}
@@ -160,6 +163,14 @@ func (g *grouper) place(items, receivers []*item, preferred ...deployment.Group)
 		g.homes[i.message] = home
 	}
 	return home.Group
+}
+
+// defaultGroup is the first choice of an item that nothing asks for.
+func (g *grouper) defaultGroup(at *position) deployment.Group {
+	if g.isOneScope {
+		return deployment.Group{Key: "\x00" + at.namespace}
+	}
+	return directoryGroup(at)
 }
 
 func directoryGroup(at *position) deployment.Group {
@@ -178,7 +189,7 @@ func (g *grouper) placeRoutes(routes *item, withListeners map[string]deployment.
 	}
 
 	joined := g.place([]*item{routes}, nil, preferred...)
-	isRequested := len(preferred) > 0 && joined == preferred[0] && joined != beside && joined != directoryGroup(routes.at)
+	isRequested := len(preferred) > 0 && joined == preferred[0] && joined != beside && joined != g.defaultGroup(routes.at)
 	g.homes[routes.message] = deployment.Home{Group: joined, IsRequested: isRequested}
 }
 

@@ -77,14 +77,24 @@ type index struct {
 	empty        []string // the files without any
 	unreadable   []Unreadable
 	environments []environment
+	isOneScope   bool // see Settings
 
 	locate    func(file string) Place
+	readFor   map[*eds.File][]string // see Settings
+	roots     map[*eds.File]*position
 	positions map[string]*position
 	proxies   map[*eds.Bootstrap]*item
 }
 
 func newIndex(files []*eds.File, locate func(string) Place, builds ...Build) *index {
-	x := &index{locate: locate, positions: map[string]*position{}, proxies: map[*eds.Bootstrap]*item{}}
+	return Settings{}.index(files, locate, builds...)
+}
+
+func (s Settings) index(files []*eds.File, locate func(string) Place, builds ...Build) *index {
+	x := &index{
+		locate: locate, readFor: s.ReadFor, unreadable: s.Unreadable, isOneScope: s.IsOneScope,
+		positions: map[string]*position{}, roots: map[*eds.File]*position{}, proxies: map[*eds.Bootstrap]*item{},
+	}
 	for _, f := range files {
 		if len(f.Resources)+len(f.Configs) == 0 {
 			continue
@@ -108,12 +118,28 @@ func (x *index) positionOf(file string) *position {
 	return x.positions[file]
 }
 
+// rootOf returns the position of a file, with only the environments that it was read for.
+func (x *index) rootOf(f *eds.File) *position {
+	environments := x.readFor[f]
+	if environments == nil {
+		return x.positionOf(f.Name)
+	}
+
+	if x.roots[f] == nil {
+		root := new(*x.positionOf(f.Name))
+		root.Listings = grouping.Where(root.Listings, func(l Listing) bool { return slices.Contains(environments, l.Environment) })
+		root.reading = environments[0]
+		x.roots[f] = root
+	}
+	return x.roots[f]
+}
+
 func (x *index) add(f *eds.File, b *eds.Bootstrap, i *item) *item {
 	if b != nil {
 		i.home = x.proxyOf(f, b)
 	}
 	i.at = cmp.Or(i.at, x.positionOf(i.file))
-	i.root, i.rootName, i.original, i.order = x.positionOf(f.Name), f.Name, i, len(x.items)
+	i.root, i.rootName, i.original, i.order = x.rootOf(f), f.Name, i, len(x.items)
 	if i.names == nil {
 		i.names = func() deployment.Names { return deployment.Names{} }
 	}

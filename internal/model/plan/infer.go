@@ -34,8 +34,7 @@ type pairs struct {
 	links    []link
 
 	// These are as in deployment.Links.
-	replaced map[*item]bool
-	supplies map[deployment.Need][]deployment.Supply
+	replaced, withoutHosts map[*item]bool
 }
 
 // terms apply to a whole inference. The zero value refuses no pair.

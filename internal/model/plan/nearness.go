@@ -19,6 +19,7 @@ type position struct {
 	directory string
 	words     []string
 	namespace string // of the Kubernetes object around it, if any
+	reading   string // an environment that tells apart the readings of one file; see Settings.ReadFor
 }
 
 func newPosition(p Place) *position {

@@ -3,7 +3,8 @@
 //
 // [Link] indexes some files (index.go), pairs their resources by name and nearness (infer.go, match.go) or as the settings declare
 // (environments.go), finds the doubtful pairs (doubts.go), sorts the resources into proxies (groups.go), and has package deployment
-// apply the result. [Serve] (builds.go) uses the same pairs to complete the environments of Kustomize builds. Neither reads a file.
+// apply the result. It also says which files each environment deploys (scopes.go), and follows the resources of an earlier version
+// (record.go, departures.go). [Serve] (builds.go) uses the same pairs to complete the environments of Kustomize builds. Neither reads a file.
 package plan
 
 import (
@@ -34,6 +35,12 @@ type Listing struct {
 type Settings struct {
 	Locate func(file string) Place
 	Inputs deployment.Inputs
+	// ReadFor has the environments of each reading of a file whose references lead elsewhere in other environments.
+	ReadFor map[*eds.File][]string
+	// IsOneScope is set if the files are deployed together. Their directories then do not divide them into proxies.
+	IsOneScope bool
+	// IsNew, if set, reports whether a file is added by a change. It then does not displace an equally good one. Earlier replaces it.
+	IsNew func(file string) bool
 	// Unreadable has the templates and damaged files.
 	Unreadable []Unreadable
 
@@ -50,6 +57,9 @@ type Result struct {
 	// Members includes those of LocateAsEarlier, so that a change of the settings takes no file out of an environment.
 	Members Members
 	Record  *Record
+	Scopes  []Scope
+	// Departures are set if there is an earlier version.
+	Departures []Departure
 }
 
 // Alone links the resources of one file.
@@ -61,8 +71,11 @@ func Link(files []*eds.File, s Settings) *Result {
 		s.Locate = func(file string) Place { return Place{Path: file, IsArgument: true} }
 	}
 
-	x := newIndex(files, s.Locate)
-	x.unreadable = s.Unreadable
+	x := s.index(files, s.Locate)
+	for _, i := range x.items {
+		i.isNew = s.IsNew != nil && s.IsNew(i.file)
+	}
+
 	past := s.Earlier.follow(x)
 	certain := x.pairAll(past, false)
 	doubts := x.findDoubts(certain, past)
@@ -70,7 +83,7 @@ func Link(files []*eds.File, s Settings) *Result {
 	members.add(x.environments)
 
 	if s.LocateAsEarlier != nil {
-		asEarlier := newIndex(files, s.LocateAsEarlier)
+		asEarlier := s.index(files, s.LocateAsEarlier)
 		doubts = append(doubts, asEarlier.pairAll(&history{}, false).linksIn(x)...)
 		members.add(asEarlier.environments)
 	}
@@ -78,7 +91,10 @@ func Link(files []*eds.File, s Settings) *Result {
 	links := certain.export()
 	links.Doubts = exportDoubts(doubts, certain)
 	x.group(certain, &links)
-	return &Result{Set: deployment.Link(files, links, s.Inputs), Circles: x.circles(certain), Members: members, Record: &Record{x.items, certain}}
+	return &Result{
+		Set: deployment.Link(files, links, s.Inputs), Circles: x.circles(certain), Members: members, Record: x.record(certain),
+		Scopes: x.scopes(certain, links.Homes, s.Earlier), Departures: past.departures(certain, s.Inputs.InSettings),
+	}
 }
 
 // pairAll applies the environments, and infers the pairs that have an unlisted file.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -11,18 +12,21 @@ import (
 
 // Record is the plan of an earlier version.
 type Record struct {
-	items []*item
+	items        []*item
+	environments []environment
 	pairs
 }
+
+func (x *index) record(all pairs) *Record { return &Record{x.items, x.environments, all} }
 
 // itemID is equal for the versions of an item that has not moved.
 type itemID struct {
 	identity
-	path, home string
+	path, home, reading string
 }
 
 func idOf(i *item) itemID {
-	id := itemID{identity: identity{i.kind, i.name}, path: i.at.Path}
+	id := itemID{identity: identity{i.kind, i.name}, path: i.at.Path, reading: i.root.reading}
 	if i.home != nil && i.kind != hostsKind {
 		id.home = i.home.at.Path
 	}
@@ -31,6 +35,10 @@ func idOf(i *item) itemID {
 
 // history is a Record in terms of the present items.
 type history struct {
+	earlier    *Record         // nil if there is none
+	successors map[*item]*item // of its items
+	present    []*item
+
 	links []link
 	lost  losses
 }
@@ -47,9 +55,9 @@ type want struct {
 func wantOf(from, partner *item) want { return want{from, identity{partner.kind, partner.name}} }
 
 // follow finds the present version of each recorded item, and marks the items that are new. A moved one is the nearest added item
-// of the same name. r may be nil.
+// of the same name that is not only for others. r may be nil.
 func (r *Record) follow(x *index) *history {
-	past := &history{lost: losses{}}
+	past := &history{earlier: r, successors: map[*item]*item{}, present: x.items, lost: losses{}}
 	if r == nil {
 		return past
 	}
@@ -63,19 +71,75 @@ func (r *Record) follow(x *index) *history {
 		}
 	}
 
-	successors := map[*item]*item{}
+	var moved []*item
 	for _, old := range r.items {
-		successors[old] = present[idOf(old)]
-		if candidates := added[identity{old.kind, old.name}]; successors[old] == nil && len(candidates) > 0 {
-			inOldRoot := func(i *item) Place { return Place{Root: old.at.Root, Path: i.at.Path} }
-			successors[old] = Nearest(old.at.Place, candidates, inOldRoot)[0]
-			successors[old].isNew = false
+		past.successors[old] = present[idOf(old)]
+		if candidates := added[identity{old.kind, old.name}]; past.successors[old] == nil && len(candidates) > 0 {
+			past.successors[old] = nearestTo(old, candidates)
+			moved = append(moved, old)
+		}
+	}
+	if len(moved) > 0 {
+		past.keepAskers(moved, added, x.pairAll(&history{}, false).askers())
+	}
+	for _, successor := range past.successors {
+		if successor != nil {
+			successor.isNew = false
 		}
 	}
 
-	past.keepLinks(r, successors)
-	past.findLosses(r, successors)
+	past.keepLinks(r, past.successors)
+	past.findLosses(r, past.successors)
 	return past
+}
+
+// nearestTo returns the candidate that is nearest to an item of the earlier version, or nil if there is none.
+func nearestTo(old *item, candidates []*item) *item {
+	inOldRoot := func(i *item) Place { return Place{Root: old.at.Root, Path: i.at.Path} }
+	return cmp.Or(Nearest(old.at.Place, candidates, inOldRoot)...)
+}
+
+// keepAskers chooses the successors of some moved items again, without the candidates that only others ask for. Listeners come
+// first and hosts last, so that the successors of an item's askers are settled before its own.
+func (past *history) keepAskers(moved []*item, added map[identity][]*item, askers map[*item][]*item) {
+	earlierAskers := past.earlier.askers()
+	slices.SortStableFunc(moved, func(a, b *item) int { return cmp.Compare(a.kind, b.kind) })
+	for _, old := range moved {
+		remaining := grouping.Set(earlierAskers[old], func(asker *item) *item { return past.successors[asker] })
+		if delete(remaining, nil); len(remaining) == 0 || !old.isServed() {
+			continue
+		}
+
+		mayBeSuccessor := func(candidate *item) bool {
+			return len(askers[candidate]) == 0 || slices.ContainsFunc(askers[candidate], func(asker *item) bool { return remaining[asker] })
+		}
+		past.successors[old] = nearestTo(old, grouping.Where(added[identity{old.kind, old.name}], mayBeSuccessor))
+	}
+}
+
+// askers returns, for each item, those that ask for its name and get it. A last resort does not count.
+func (all pairs) askers() map[*item][]*item {
+	askers := map[*item][]*item{}
+	for _, r := range all.edges() {
+		if r.origin < deployment.LastResort {
+			askers[r.answer] = append(askers[r.answer], r.asker)
+		}
+	}
+	return askers
+}
+
+// edges returns each listener with its routes, the routes with their clusters, and each cluster with its hosts.
+func (all pairs) edges() []pair {
+	edges := grouping.Map(all.requests, func(r request) pair { return pair{r.listener, r.routes, r.Origin} })
+	for _, l := range all.links {
+		edges = append(edges, pair{l.routes, l.cluster, l.evidence.Origin})
+	}
+	for _, u := range all.uses {
+		if u.hosts != nil {
+			edges = append(edges, pair{u.cluster, u.hosts, u.Origin})
+		}
+	}
+	return edges
 }
 
 func (past *history) keepLinks(r *Record, successors map[*item]*item) {

@@ -148,7 +148,7 @@ func (d *diagnosis) nameEnvironments() {
 	for _, c := range d.Causes {
 		counts, listed := map[string]int{}, 0
 		for _, e := range c.Evidence {
-			names := environments.Declared(e.File, c.Subject)
+			names := environments.Of(e.File, c.Subject)
 			listed += min(len(names), 1)
 			for _, name := range names {
 				counts[name]++

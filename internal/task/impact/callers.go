@@ -2,11 +2,11 @@ package impact
 
 import (
 	"cmp"
-	"encoding/json"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/rendering"
@@ -18,71 +18,67 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// comparePart compares one rendering, or the other inputs. The translation of each caller in a mesh is compared on its own, and a
-// result that several callers have is reported once.
-func comparePart(before, after side.Side, o match.Options) (*result.Report, error) {
-	if o.Meshes == nil {
-		o.Meshes = compareMeshes(before, after)
-	}
+// caller is a proxy in a mesh.
+type caller struct {
+	*istio.Pair
+	mesh        *istio.Comparison
+	environment string // of the mesh, or ""
+}
 
+// callerPairs returns a pair for the translation of each caller in a mesh, and two for what the objects of each mesh show by themselves.
+func (d *division) callerPairs() (pairs []scopePair) {
+	before, after := d.sides[0], d.sides[1]
 	inventories := map[*istio.Sidecar]*workspace.Inventory{}
 	for _, s := range slices.Concat(before.Sidecars, after.Sidecars) {
 		inventories[s.Sidecar] = s.Inventory
 	}
 
-	var paired []*istio.Sidecar // the others are compared like files, because the other side may be a dump
+	add := func(c *caller, compare func() (*result.Report, error)) {
+		pairs = append(pairs, scopePair{compare: compare, caller: c, isGenerated: true})
+	}
+	for i, mesh := range d.options.Meshes {
+		add(nil, func() (*result.Report, error) { return refusalsOf(mesh) })
+		if !mesh.HasBoth() {
+			continue
+		}
+
+		for k, p := range mesh.Pairs {
+			was := side.Side{Inventory: inventories[p.Old], Workspace: before.Workspace, Tree: before.Tree, Whole: true}
+			now := side.Side{Inventory: inventories[p.New], Workspace: after.Workspace, Tree: after.Tree, Whole: true}
+			if p.Old == nil || p.New == nil || p.Differs() || k == 0 { // the first also gives the results for what stays the same
+				add(&caller{p, mesh, after.Mesh.Environments[i].Name}, func() (*result.Report, error) { return compareCaller(p, was, now, d.options) })
+			}
+		}
+		add(nil, func() (*result.Report, error) { return unreflectedChanges(mesh), nil })
+	}
+	return pairs
+}
+
+// withoutCallers leaves out the translations that have pairs. The others are compared like files, because the other side may be a dump.
+func (d *division) withoutCallers(before, after side.Side) (_, _ side.Side) {
+	var paired []*istio.Sidecar
 	for i, was := range before.Mesh.Environments {
-		if was.Incomplete || o.Meshes[i].HasBoth() {
+		if was.Incomplete || d.options.Meshes[i].HasBoth() {
 			paired = slices.Concat(paired, was.Sidecars(), after.Mesh.Environments[i].Sidecars())
 		}
 	}
+
 	if len(paired) > 0 {
 		before.Inventory = before.Without(paired)
 		after.Inventory = after.Without(paired)
 		before.Notes = slices.DeleteFunc(slices.Clone(before.Notes), func(n diag.Note) bool { return n.Code == istio.ReplicasNote })
 	}
+	return before, after
+}
 
-	report, err := compareSides(before, after, o)
-	if err != nil {
-		return nil, err
+func unreflectedChanges(mesh *istio.Comparison) *result.Report {
+	report := &result.Report{}
+	for _, changed := range mesh.UnreflectedChanges() {
+		r := result.Uncompared{Field: result.ReasonMeshObject, Text: changed.Text}.Review(changed.File, "", changed.File)
+		moveTo(r, changed.Place)
+		report.Results = append(report.Results, r)
 	}
-
-	merged := &callerResults{report: report, byContent: map[string]*result.Result{}}
-	for i, e := range after.Mesh.Environments {
-		mesh := o.Meshes[i]
-		if err := merged.addRefusals(mesh); err != nil {
-			return nil, err
-		}
-		if !mesh.HasBoth() {
-			continue
-		}
-
-		merged.pairs = map[*result.Result][]*istio.Pair{}
-		for k, p := range mesh.Pairs {
-			found := &result.Report{}
-			switch {
-			case p.Old == nil || p.New == nil:
-				found = gatewayResults(p)
-			case p.Differs() || k == 0: // the first also gives the results for what stays the same
-				was := side.Side{Inventory: inventories[p.Old], Workspace: before.Workspace, Tree: before.Tree, Whole: true}
-				now := side.Side{Inventory: inventories[p.New], Workspace: after.Workspace, Tree: after.Tree, Whole: true}
-				if found, err = compareCaller(p, was, now, o); err != nil {
-					return nil, err
-				}
-			}
-			merged.add(p, found)
-		}
-		merged.nameCallers(mesh, e.Name)
-
-		for _, changed := range mesh.UnreflectedChanges() {
-			r := result.Uncompared{Field: result.ReasonMeshObject, Text: changed.Text}.Review(changed.File, "", changed.File)
-			moveTo(r, changed.Place)
-			merged.addOnce(r)
-		}
-	}
-
-	foldCharts(report)
-	return report, nil
+	return report
 }
 
 // compareMeshes compares the translations of each environment. The sides have the same environments, in the same order.
@@ -105,8 +101,30 @@ func compareMeshes(before, after side.Side) istio.Comparisons {
 	return meshes
 }
 
-// compareCaller compares the two translations of one proxy.
+// compareCaller compares the two translations of one proxy, and moves the results to the objects that cause them.
 func compareCaller(p *istio.Pair, was, now side.Side, o match.Options) (*result.Report, error) {
+	found, err := compareTranslations(p, was, now, o)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, r := range found.All() {
+		names := resourceNames(r)
+		if !r.Same() && !r.IsRejected() {
+			r.Doubt = cmp.Or(r.Doubt, p.Check(names...))
+		}
+		if at, ok := p.Cause(names...); ok {
+			moveTo(r, at)
+		}
+	}
+	return &result.Report{Results: found.Results, Other: found.Other, Notes: found.Notes, ChangedFiles: found.ChangedFiles, SetAside: found.SetAside}, nil
+}
+
+func compareTranslations(p *istio.Pair, was, now side.Side, o match.Options) (*result.Report, error) {
+	if p.Old == nil || p.New == nil {
+		return gatewayResults(p), nil
+	}
+
 	o.Submodules = nil
 	o.Checkout = nil
 	o.OnlyRelatedNotes = false
@@ -128,15 +146,16 @@ func compareCaller(p *istio.Pair, was, now side.Side, o match.Options) (*result.
 	return found, nil
 }
 
-// addRefusals adds the objects that cannot be applied and the routes that are no longer accepted. An object or file that was
+// refusalsOf reports the objects that cannot be applied and the routes that are no longer accepted. An object or file that was
 // invalid before is only noted, as are the other conditions that explain a result. A changed file that is invalid is an error.
-func (m *callerResults) addRefusals(mesh *istio.Comparison) error {
+func refusalsOf(mesh *istio.Comparison) (*result.Report, error) {
+	report := &result.Report{}
 	fresh, known := mesh.Refusals()
 	for _, p := range fresh {
 		if p.Object == "" {
-			return istio.InvalidError([]istio.Problem{p})
+			return nil, istio.InvalidError([]istio.Problem{p})
 		}
-		m.addOnce(refusal(p, p.File, result.ReasonRejected, p.Message))
+		report.Results = append(report.Results, refusal(p, p.File, result.ReasonRejected, p.Message))
 	}
 	for _, p := range mesh.RelevantConditions() {
 		if !mesh.Detaches(p) {
@@ -144,12 +163,12 @@ func (m *callerResults) addRefusals(mesh *istio.Comparison) error {
 			continue
 		}
 		message := p.Object + " is no longer accepted, so its requests lose their route: " + p.Message
-		m.addOnce(refusal(p, p.Object, result.ReasonFailures, message))
+		report.Results = append(report.Results, refusal(p, p.Object, result.ReasonFailures, message))
 	}
 	for _, p := range known {
-		m.report.Notes.Add(diag.Note{Code: p.Rule, File: p.File, At: p.Span.Start, Text: p.Message})
+		report.Notes.Add(diag.Note{Code: p.Rule, File: p.File, At: p.Span.Start, Text: p.Message})
 	}
-	return nil
+	return report, nil
 }
 
 func refusal(p istio.Problem, name, kind, message string) *result.Result {
@@ -177,66 +196,18 @@ func gatewayResults(p *istio.Pair) *result.Report {
 	return &result.Report{Results: []*result.Result{r}}
 }
 
-// callerResults adds the results of callers to a report.
-type callerResults struct {
-	report    *result.Report
-	byContent map[string]*result.Result
-	pairs     map[*result.Result][]*istio.Pair // of the current environment that have a result with changes
-}
-
-// addOnce adds a result about an object, unless another environment has it.
-func (m *callerResults) addOnce(r *result.Result) {
-	if key := contentOf(r); m.byContent[key] == nil {
-		m.byContent[key] = r
-		m.report.Results = append(m.report.Results, r)
-	}
-}
-
-// nameCallers adds the callers of an environment to their results, unless the run has only one caller.
-func (m *callerResults) nameCallers(mesh *istio.Comparison, environment string) {
-	if len(mesh.Pairs) == 1 && environment == "" {
-		return
-	}
-	for r, pairs := range m.pairs {
-		for _, name := range mesh.CallersOf(pairs) {
-			if environment != "" {
-				name += " (" + environment + ")"
+// callerNames names some callers, which may be nil, unless the run has only one.
+func callerNames(callers []*caller) (names []string) {
+	callers = slices.DeleteFunc(callers, func(c *caller) bool { return c == nil || len(c.mesh.Pairs) == 1 && c.environment == "" })
+	for _, same := range grouping.By(callers, func(c *caller) *istio.Comparison { return c.mesh }) {
+		for _, name := range same[0].mesh.CallersOf(grouping.Map(same, func(c *caller) *istio.Pair { return c.Pair })) {
+			if same[0].environment != "" {
+				name += " (" + same[0].environment + ")"
 			}
-			r.Callers = append(r.Callers, name)
+			names = append(names, name)
 		}
 	}
-}
-
-func (m *callerResults) add(p *istio.Pair, found *result.Report) {
-	m.report.Results = append(m.report.Results, m.distinct(p, found.Results)...)
-	m.report.Other = append(m.report.Other, m.distinct(p, found.Other)...)
-	m.report.ChangedFiles = append(m.report.ChangedFiles, found.ChangedFiles...)
-	m.report.SetAside = append(m.report.SetAside, found.SetAside...)
-	for _, note := range found.Notes {
-		m.report.Notes.Add(note)
-	}
-}
-
-// distinct moves results to the objects that cause them, and returns those that no earlier caller has.
-func (m *callerResults) distinct(p *istio.Pair, results []*result.Result) (fresh []*result.Result) {
-	for _, r := range results {
-		names := resourceNames(r)
-		if !r.Same() && !r.IsRejected() {
-			r.Doubt = cmp.Or(r.Doubt, p.Check(names...))
-		}
-		if at, ok := p.Cause(names...); ok {
-			moveTo(r, at)
-		}
-		key := contentOf(r)
-		if m.byContent[key] == nil {
-			m.byContent[key] = r
-			fresh = append(fresh, r)
-		}
-		if first := m.byContent[key]; !r.Same() {
-			m.pairs[first] = append(m.pairs[first], p)
-		}
-	}
-	return fresh
+	return names
 }
 
 func moveTo(r *result.Result, at istio.Place) {
@@ -252,20 +223,6 @@ func moveTo(r *result.Result, at istio.Place) {
 		reason.Line = at.Line
 		reason.InOld = at.InOld
 	}
-}
-
-// contentOf is equal for two results that differ only in their callers.
-func contentOf(r *result.Result) string {
-	changes := slices.Clone(r.Changes)
-	for i := range changes { // the index of a resource depends on what else the caller sees
-		changes[i].OldPath = ""
-		changes[i].NewPath = ""
-	}
-	text, err := json.Marshal([]any{r.Name, changes, r.Traffic, r.Reasons, r.Doubt})
-	if err != nil {
-		return r.Name + r.OldFile + r.NewFile
-	}
-	return strings.NewReplacer(cmp.Or(r.OldFile, r.NewFile), "", cmp.Or(r.NewFile, r.OldFile), "").Replace(string(text))
 }
 
 // foldCharts gives the unevaluated templates of a chart one reason. If the chart has a reason to be rendered, that is enough.

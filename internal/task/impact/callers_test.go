@@ -112,7 +112,7 @@ func TestCallers(t *testing.T) {
 			after: fileSet{"m.yaml": edit("{app: report}", `{app: report, sidecar.istio.io/inject: "false"}`)},
 		},
 		{name: "idle-subset", before: afterCanary, after: retire(afterCanary)},
-		{name: "used-by-gateway", onlyShop: true, before: forGateway, after: retire(forGateway), want: "fail failures m.yaml:9"},
+		{name: "used-by-gateway", onlyShop: true, before: forGateway, after: retire(forGateway), want: "fail failures m.yaml:9, review istio-subset-empty m.yaml:24"},
 		{name: "still-invalid", before: base + invalid, after: fileSet{"m.yaml": smallShift + invalid}},
 		{name: "newly-invalid", after: fileSet{"m.yaml": base + invalid}, want: "fail rejected m.yaml:52"},
 		{name: "generators", after: fileSet{"m.yaml": base, "n.yaml": canary, "o.yaml": values}, want: "review mesh-object n.yaml:1, review mesh-object o.yaml:1"},
@@ -129,7 +129,7 @@ func TestCallers(t *testing.T) {
 				baseName = tt.name + "-before"
 			}
 			before := meshSide(t, baseName, options, fileSet{"m.yaml": cmp.Or(tt.before, base)})
-			report, err := comparePart(before, meshSide(t, tt.name, options, tt.after), match.Options{
+			report, err := CompareAll(before, meshSide(t, tt.name, options, tt.after), match.Options{
 				Profile: envoyProfile(), Routing: &simulate.Options{}, Progress: func(float64) {}, Shared: func(string) bool { return true },
 				Simulation: func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(nil) },
 			})

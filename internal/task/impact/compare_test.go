@@ -66,7 +66,7 @@ func compareFiles(t *testing.T, before, after fileSet, flags ...func(*invocation
 		s.Whole = like.Whole
 		return s
 	}
-	report, err := comparePart(read(before, in.old), read(after, in.new), in.Options)
+	report, err := CompareAll(read(before, in.old), read(after, in.new), in.Options)
 	must(t, err)
 	return report
 }

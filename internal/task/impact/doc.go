@@ -1,8 +1,8 @@
 // Package impact works out what replacing one version of a configuration with another does: what changes, and where the traffic
 // moves. [CompareAll] takes the two sides and returns a report, which [gate.Judge] turns into a verdict.
 //
-// This package divides the input into parts, such as each rendering and each caller in a mesh, and merges their reports. It also
-// chooses the notes that go with the verdict. Start with compareSides, which lists the steps for one part.
+// This package divides the sides into pairs of scopes, such as declared environments and builds, and merges their reports. It also
+// chooses the notes that go with the verdict. Start with CompareAll, and with compareSides, which lists the steps for one pair.
 //
 // The packages below it are the stages:
 //

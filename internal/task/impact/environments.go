@@ -27,8 +27,6 @@ type SettingsOptions struct {
 	IsWhole          bool   // both sides are the whole project
 	Name             string // of the only assignment that is compared, or ""
 
-	// CompareWithout compares the sides again, without some files. These are given by their absolute paths.
-	CompareWithout func(isOmitted func(side int, file string) bool) (*result.Report, error)
 }
 
 // ApplySettings gives the results their environments, and adds one for each assertion that the change breaks.
@@ -42,16 +40,9 @@ func ApplySettings(report *result.Report, before, after side.Side, o SettingsOpt
 		if r.OldFile != "" && r.NewFile != "" && !p.now.Has(r.OldFile) {
 			p.origins[r.NewFile] = cmp.Or(p.origins[r.NewFile], r.OldFile)
 		}
-		if len(o.Declared) > 0 {
-			p.place(r)
-		}
+		p.place(r)
 	}
 
-	if len(o.Declared) > 0 {
-		if err := p.judgeApart(report, before, after); err != nil {
-			return err
-		}
-	}
 	if o.ChecksAssertions {
 		broken, err := p.brokenAssertions(before, after)
 		if err != nil {
@@ -75,35 +66,24 @@ func (p *placement) declared(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(p.Declared, name) })
 }
 
-// place gives a result the environments of both versions of its subject, so that a change cannot move it to a looser one.
+// place gives a result the environments of its scopes, as far as the base declares them. A result of another scope gets those
+// that list either version of its file, so that a change cannot move it to a looser one.
 func (p *placement) place(r *result.Result) {
-	var now, listed []string // the latter by the old settings
-	if r.NewFile != "" {
-		now, listed = p.declared(p.now.Of(r.NewFile, r.Name)), p.declared(p.was.Of(r.NewFile, r.Name))
+	if len(r.Environments) > 0 {
+		r.Environments = slices.Compact(slices.Sorted(slices.Values(p.declared(r.Environments))))
+		r.IsUnlisted = r.IsUnlisted || len(r.Environments) == 0
+		return
 	}
 
-	// The other environments keep the file that a new overlay replaces.
-	isOverlaid := r.NewFile != r.OldFile && p.now.Has(r.OldFile) && len(listed) > 0
-	if r.OldFile != "" && !isOverlaid {
+	var now, listed []string // the latter by the old settings
+	if r.NewFile != "" && len(p.Declared) > 0 {
+		now, listed = p.declared(p.now.Of(r.NewFile, r.Name)), p.declared(p.was.Of(r.NewFile, r.Name))
+	}
+	if r.OldFile != "" && len(p.Declared) > 0 {
 		listed = p.declared(p.was.Of(r.OldFile, r.Name))
 	}
 	r.Environments = slices.Compact(slices.Sorted(slices.Values(slices.Concat(now, listed))))
-	r.IsUnlisted = len(listed) == 0
-
-	// A shared route can have a result for a change to the hosts of one environment.
-	touched := map[string]bool{}
-	for _, file := range grouping.Distinct(grouping.Map(r.Changes, func(c diff.Change) string { return c.File })) {
-		names := slices.Concat(p.was.Of(file, ""), p.now.Of(file, ""))
-		if file == r.OldFile || file == r.NewFile || len(names) == 0 {
-			return
-		}
-		for _, name := range names {
-			touched[name] = true
-		}
-	}
-	if narrowed := slices.DeleteFunc(slices.Clone(r.Environments), func(name string) bool { return !touched[name] }); len(narrowed) > 0 {
-		r.Environments = narrowed
-	}
+	r.IsUnlisted = len(listed) == 0 && len(p.Declared) > 0
 }
 
 // breachID is equal for the versions of a breach.

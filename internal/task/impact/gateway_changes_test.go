@@ -61,7 +61,7 @@ func TestGateOnGatewayChanges(t *testing.T) {
 			}
 			before := meshSide(t, beforeName, options, fileSet{"m.yaml": tt.before})
 			after := meshSide(t, "gateway-"+tt.name, options, fileSet{"m.yaml": tt.after})
-			report, err := comparePart(before, after, match.Options{
+			report, err := CompareAll(before, after, match.Options{
 				Profile: envoyProfile(), Routing: &simulate.Options{}, Progress: func(float64) {},
 				Shared:     func(string) bool { return true },
 				Simulation: func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(nil) },

@@ -16,17 +16,27 @@ import (
 // CompareAll finds every difference in meaning between two sides, and sorts the changes by their effect.
 func CompareAll(before, after side.Side, o match.Options) (*result.Report, error) {
 	warnings := files.MeshWarnings(before, after, o)
-	report, err := compareBuilds(before, after, o)
-	if err != nil {
-		return nil, err
+	scopes := divide(before, after, o)
+
+	var reports []scopeReport
+	for _, pair := range scopes.pairs() {
+		found, err := pair.compare()
+		if err != nil {
+			return nil, err
+		}
+		reports = append(reports, scopeReport{found, pair})
 	}
+
+	last := len(reports) - 1 // the remaining files, whose results are shown first
+	report := merge(slices.Concat(reports[last:], reports[:last]))
+	files.AddWarnings(report, after, files.DoubtWarnings(before, after, scopes.isScoped[1], o))
 	addBuildFaults(report, before, after, o)
 	reviewLentClusters(report, o.Checkout)
 	files.ReviewUnmerged(report, before, after, o.Checkout)
 	files.AddWarnings(report, after, withoutShownErrors(report, warnings))
 	report.Restorer = placeholderRestorer(before, after)
 
-	report.Notes = slices.Concat(report.Notes, after.Unused, omittedNotes(o.Checkout))
+	report.Notes = slices.Concat(report.Notes, after.Unused, omittedNotes(o.Checkout), overlayNotes(report, after))
 
 	was, now := before.Workspace.Renderings(), after.Workspace.Renderings()
 	for _, r := range report.All() {
@@ -51,6 +61,7 @@ func compareSides(before, after side.Side, o match.Options) (*result.Report, err
 	}{
 		{inClusters.CompareClusters, !o.AssignmentsOnly},
 		{inRoutes.CompareProxies, true},
+		{c.ReportUnmet, true},
 		{inRoutes.CheckNotServed, o.ComparesAll()},
 		{inFiles.Compare, o.ComparesAll()},
 		{inRoutes.ReviewDeadRoutes, !o.AssignmentsOnly},
@@ -68,7 +79,6 @@ func compareSides(before, after side.Side, o match.Options) (*result.Report, err
 		}
 	}
 
-	failLostSupplies(c)
 	c.Report.Notes = append(clientNotes(c), c.Report.Notes...)
 	dropUnnamed(c)
 	hideSecretSummaries(c)

@@ -3,46 +3,45 @@ package impact
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
 
-// compareParts compares each rendering with the one of the same name, and the other inputs with each other.
-func compareParts(before, after side.Side, o match.Options) (*result.Report, error) {
-	names := after.Workspace.Renderings().Names()
-	if before.Parts == nil || after.Parts == nil || !slices.Equal(before.Workspace.Renderings().Names(), names) {
-		return comparePart(before, after, o) // a rendering may be compared with any other input
+// hasRenderings reports whether both sides have the same ones. Otherwise a rendering may be compared with any other input.
+func (d *division) hasRenderings() bool {
+	before, after := d.sides[0], d.sides[1]
+	return before.Parts != nil && after.Parts != nil && slices.Equal(before.Workspace.Renderings().Names(), after.Workspace.Renderings().Names())
+}
+
+// renderingPairs pairs each rendering with the one of the same name.
+func (d *division) renderingPairs() []scopePair {
+	if !d.hasRenderings() {
+		return nil
 	}
-	if o.Meshes == nil {
-		o.Meshes = compareMeshes(before, after)
+	return grouping.Map(d.sides[1].Workspace.Renderings().Names(), func(name string) scopePair {
+		return scopePair{compare: func() (*result.Report, error) { return d.compareRendering(name) }}
+	})
+}
+
+func (d *division) compareRendering(name string) (*result.Report, error) {
+	before, after, o := d.sides[0], d.sides[1], d.options
+	if failure := after.Workspace.Renderings().Named(name).Excused; failure != nil {
+		return &result.Report{Results: []*result.Result{retiredCommand(name, failure)}}, nil
 	}
-	all, err := comparePart(narrowed(before, before.Parts[""]), narrowed(after, after.Parts[""]), o)
+
+	o.Submodules, o.Checkout = nil, nil
+	report, err := compareSides(narrowed(before, before.Parts[name]), narrowed(after, after.Parts[name]), o)
 	if err != nil {
 		return nil, err
 	}
-	o.Submodules = nil
-	o.Checkout = nil
-	for _, name := range names {
-		report, err := comparePart(narrowed(before, before.Parts[name]), narrowed(after, after.Parts[name]), o)
-		if err != nil {
-			return nil, err
-		}
-		if failure := after.Workspace.Renderings().Named(name).Excused; failure != nil {
-			report = &result.Report{Results: []*result.Result{retiredCommand(name, failure)}}
-		} else if failure := before.Workspace.Renderings().Named(name).Excused; failure != nil {
-			report.Results = baseFailure(name, failure, report.Results)
-		}
-		all.Results = append(all.Results, report.Results...)
-		all.Other = append(all.Other, report.Other...)
-		all.Notes = append(all.Notes, report.Notes...)
-		all.ChangedFiles = append(all.ChangedFiles, report.ChangedFiles...)
-		all.SetAside = append(all.SetAside, report.SetAside...)
-		all.ReadFiles += report.ReadFiles
+	foldCharts(report)
+	if failure := before.Workspace.Renderings().Named(name).Excused; failure != nil {
+		report.Results = baseFailure(name, failure, report.Results)
 	}
-	return all, nil
+	return report, nil
 }
 
 func narrowed(s side.Side, part *workspace.Inventory) side.Side {

@@ -11,11 +11,12 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// This file narrows the report on a revision to the compared paths. Their neighbours were compared too.
+// This file narrows a report to the compared paths, or to the files of its scope. Their neighbours were compared too.
 
 // dropUnnamed removes what happens outside the paths, except for the effects of the changes in them, and the requests that newly
 // fail on their way through a file in them.
@@ -48,10 +49,11 @@ type clusterInFile struct{ cluster, file string }
 
 func newComparedPaths(c *match.Comparison) *comparedPaths {
 	p := &comparedPaths{Comparison: c, changedOutside: map[string]bool{}, involved: map[clusterInFile]bool{}, changed: map[clusterInFile]bool{}}
-	for _, file := range c.Checkout.Changed {
-		if !p.has(file) && !bytes.Equal(c.Old.Text(file), c.New.Text(file)) { // git also lists a file that was only touched
-			p.changedOutside[file] = true
-		}
+	for file := range c.Old.Unnamed {
+		p.addIfChanged(file, c.SamePath(file))
+	}
+	for file := range c.New.Unnamed {
+		p.addIfChanged(cmp.Or(c.Files.OldNames[file], file), file)
 	}
 	if len(p.changedOutside) == 0 {
 		return p
@@ -75,6 +77,21 @@ func newComparedPaths(c *match.Comparison) *comparedPaths {
 		}
 	}
 	return p
+}
+
+// addIfChanged records a file outside the paths if its text differs, only one side has it, or the settings may deploy it elsewhere.
+func (p *comparedPaths) addIfChanged(oldName, newName string) {
+	textOf := func(s *side.Index, name string) (text []byte) {
+		if content := s.Contents[name]; content != nil {
+			text, _ = s.ContentText(content) // it has been read before
+		}
+		return text
+	}
+
+	isMoved := p.SamePath(oldName) != newName
+	if isMoved || p.New.Workspace.HasNewSettings() || !bytes.Equal(textOf(p.Old, oldName), textOf(p.New, newName)) {
+		p.changedOutside[oldName], p.changedOutside[newName] = !p.has(oldName), !p.has(newName)
+	}
 }
 
 // has reports whether the paths lead to a file.

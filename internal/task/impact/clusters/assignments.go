@@ -90,7 +90,9 @@ func (c *Comparer) compareAssignment(u *update) (*result.Result, error) {
 	case u.New == nil && c.movesToServer(u.Old): // the change of its cluster gets a review
 	case u.New == nil:
 		c.checkUnused(r, u.Old)
-	case u.Old != nil && r.MayAffectRequests():
+	case u.Old == nil:
+		c.reviewRivals(r, u.NewUse)
+	case r.MayAffectRequests():
 		u.proxies = match.ProxyPair{Old: c.Old.ProxyOf[u.OldUse.Deployment], New: c.New.ProxyOf[u.NewUse.Deployment]}
 		c.setOldSiblingsAside(u)
 		r.IsIdle = c.staysIdle(u)

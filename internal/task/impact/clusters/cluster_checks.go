@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
@@ -52,6 +53,7 @@ func (c *Comparer) checkServiceName(r *result.Result, p diff.Pair) {
 		return
 	}
 
+	c.Claim(match.RefOfHosts(p.Old))
 	r.Changes[i].Effect = diff.Computed
 	r.Fail(result.ReasonFailures, r.Changes[i], "%s loses its endpoints, because the input has an assignment named %q and none named %q",
 		result.TheSubject, was, now)

@@ -1,12 +1,12 @@
 package clusters
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -25,22 +25,20 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 		return
 	}
 
-	successor, awaiting := cmp.Or(c.proxyLeftWithout(removed), proxies.New), c.proxyAwaiting(removed)
-	if awaiting != nil || c.Old.HasUnnamedCluster(removed) {
-		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
+	refs, successor := []match.Ref{match.RefOfHosts(removed)}, proxies.New
+	if removed.Cluster != nil {
+		refs = append(refs, match.RefOfCluster(removed))
+	}
+	if c.Old.HasUnnamedCluster(removed) {
+		successor = nil // a cluster that the user did not name never shows a removal to be safe
 	}
 
 	switch name := side.ClusterOf(removed).GetName(); {
-	case awaiting != nil && c.isStillInItsFile(removed):
-		message := result.TheSubject + " is no longer deployed with the cluster in " + removed.Cluster.File
-		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("that cluster gets its hosts from elsewhere"))
 	case c.wasRival(removed):
 		message := result.TheSubject + " is removed from one ConfigMap, and now comes from another with the same key"
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("the remaining version is the right one"))
-	case c.keepsOtherHosts(removed):
-		message := result.TheSubject + " is removed, and its cluster keeps the one in another file, which may be another environment's"
-		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).ForReview("no proxy gets the removed version, or declare the environments"))
-	case successor != nil && successor.Uses(name):
+	case c.ExplainUnmet(r, refs...):
+	case successor != nil && c.Needs(successor, name, refs...):
 		message := result.TheSubject + " is removed, but it is still in use"
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[0], message).CausedBy(successor.RemovalOf(name)))
 	case successor.MayUse(name):
@@ -54,6 +52,21 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 func leavesSeed(removed *eds.Resource, p *side.Proxy) bool {
 	wasEmpty := len(hostload.HostsOf(removed)) == 0 && !hostload.MayHaveHostInService(removed.Assignment)
 	return wasEmpty && removed.IsLoadedByPath() && p != nil && p.Assignment(removed.ClusterName()) != nil
+}
+
+// reviewRivals reports a new assignment whose cluster also gets another one in the same scope. Nothing says which of the two counts.
+func (c *Comparer) reviewRivals(r *result.Result, added *workspace.Assignment) {
+	if !c.FilesArePositions || !side.IsPairedByName(added.Resource) || r.Same() {
+		return
+	}
+
+	for _, u := range c.Updates {
+		if u.Old != nil && u.New != nil && u.New.File != added.File && side.ClusterOf(u.New) == added.Cluster.Message {
+			message := "the new hosts of " + result.TheSubject + " may replace those in " + u.New.File + ", and were not compared with them"
+			r.AskReview(result.ReasonNotCompared, r.FirstComputedChange(), message, "they can serve the same requests")
+			return
+		}
+	}
 }
 
 // wasRival reports whether an old resource is in a key that several ConfigMaps had, and that is now followed to the remaining one.
@@ -84,7 +97,7 @@ func (c *Comparer) checkRename(r *result.Result, p diff.Pair, proxies match.Prox
 	switch name := side.ClusterOf(p.Old).GetName(); {
 	case !successor.MayUse(name):
 		r.Changes[i].Effect = diff.Computed
-	case successor != nil && successor.Lacks(name) && successor.Uses(name):
+	case c.Claim(match.RefOfCluster(p.Old)), successor != nil && successor.Lacks(name) && successor.Uses(name):
 		r.Changes[i].Effect = diff.Computed
 		message := fmt.Sprintf("%s is renamed to %s, but the old name is still in use", name, side.ClusterOf(p.New).GetName())
 		r.AddReason(result.NewReason(result.ReasonRemoved, r.Name, r.Changes[i], message).CausedBy(successor.RemovalOf(name)))

@@ -53,7 +53,7 @@ func (c *Comparer) Compare() error {
 		}
 		shared = append(shared, sharedFiles(p, c.Shared)...)
 		c.compareReferences(p, reported)
-		if !c.New.Workspace.IsBuild() { // a key's file may be anywhere
+		if !c.New.Workspace.IsBuild() && !c.Old.Workspace.IsBuild() { // a key's file may be anywhere
 			c.compareLocations(p)
 		}
 		if c.BothWhole() && renamesBootstrap(p) {

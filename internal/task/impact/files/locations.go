@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
 
 const codeRenamed = "bootstrap-renamed"
@@ -29,14 +30,17 @@ func (c *Comparer) compareLocations(p result.FilePair) {
 		return
 	}
 	absPath := checkout.AbsPaths()
-	relative := func(f *workspace.File) (names []string) {
+	relative := func(s *side.Index, f *workspace.File) (names []string) {
 		for _, name := range f.Followed {
-			rel, _ := filepath.Rel(filepath.Dir(absPath(f.Name)), absPath(name)) // both are absolute
+			rel, isListed := s.Workspace.NameInScope(name)
+			if !isListed {
+				rel, _ = filepath.Rel(filepath.Dir(absPath(f.Name)), absPath(name)) // both are absolute
+			}
 			names = append(names, filepath.ToSlash(rel))
 		}
 		return names
 	}
-	before, after := relative(p.Old), relative(p.New)
+	before, after := relative(c.Old, p.Old), relative(c.New, p.New)
 	remains := grouping.Set(after, path.Clean)
 	gone := map[string]int{} // the first index in before, by base name
 	for i, was := range slices.Backward(before) {

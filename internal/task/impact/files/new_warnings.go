@@ -97,6 +97,7 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 			return isElsewhere || coversFewer(result.FilePair{Old: old, New: p.New}, &f)
 		})...)
 	}
+	was = append(was, c.MovedFindings(p, c.Old.Workspace.Findings)...)
 	for _, f := range introduced(c.Old.Side, c.New.Side, was, now) {
 		// istiod repeats the clusters of the proxy's own bootstrap in the resources of each new Service.
 		if c.Generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
@@ -200,6 +201,23 @@ func MeshWarnings(before, after side.Side, o match.Options) (warnings []result.W
 		warnings = append(warnings, result.Warning{Finding: f, Object: objectAround(after.Text(f.File), f.Span.Start.Line)})
 	}
 	return warnings
+}
+
+// DoubtWarnings returns the warnings that only the doubtful pairs of some files show, and that the old side lacks.
+func DoubtWarnings(before, after side.Side, names map[string]bool, o match.Options) []result.Warning {
+	if !o.ComparesAll() || len(names) == 0 {
+		return nil
+	}
+	now := warningsIn(after.Doubts(names), nil)
+	if len(now) == 0 {
+		return nil
+	}
+
+	var was []diag.Finding
+	for _, f := range grouping.Where(before.Roots(), side.IsConfiguration) {
+		was = append(was, before.Workspace.Findings(f)...)
+	}
+	return grouping.Map(introduced(before, after, was, now), func(f diag.Finding) result.Warning { return result.Warning{Finding: f} })
 }
 
 // objectAround returns the span of the Kubernetes object that has a line of a manifest.

@@ -31,6 +31,7 @@ type Comparison struct {
 
 	Errors   ErrorTable     // of the changed files
 	Unlinked *UnlinkedPaths // that the new side no longer follows
+	unmet    unmetTable     // what the new side asks for, and may no longer get
 
 	// With these, a step tells the later ones what it has covered.
 	Compared        Ledger
@@ -69,6 +70,7 @@ func PairSides(before, after side.Side, o Options) *Comparison {
 	c.lendStaticClusters()
 	c.Updates = c.pairAssignments()
 	c.Unlinked = c.findUnlinked()
+	c.unmet = c.findUnmet()
 
 	for _, p := range c.Files.Changed {
 		if CanValidate(p) {

@@ -70,6 +70,7 @@ func (c *Comparison) findErrors(p result.FilePair) (file FileErrors) {
 			for _, f := range oldFiles {
 				before = append(before, errorsOf(f, c.Old.Workspace.Check(f), client)...)
 			}
+			before = append(before, c.MovedFindings(p, func(f *workspace.File) []diag.Finding { return errorsOf(f, c.Old.Workspace.Check(f), client) })...)
 			oldText, text := c.Texts()
 			aged := withAges(client, before, after, oldText, text)
 			if p.Old != nil && !c.HasServedSide() {

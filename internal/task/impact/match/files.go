@@ -6,12 +6,15 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/pairing"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // FileTable says which file of the old side became which of the new side. Proxies, clusters and assignments of the same name
@@ -139,7 +142,9 @@ func (c *Comparison) SamePath(oldName string) string {
 }
 
 // WithOrigin gives a new file the old one that had its ConfigMap, so that splitting a manifest makes no problem a new one.
+// A file of a new scope gets its version in Options.Former.
 func (c *Comparison) WithOrigin(p result.FilePair) result.FilePair {
+	p.Old = cmp.Or(p.Old, c.Former[p.New])
 	if p.Old != nil || p.New == nil || len(c.New.Mounts[p.New.Name]) == 0 {
 		return p
 	}
@@ -152,6 +157,33 @@ func (c *Comparison) WithOrigin(p result.FilePair) result.FilePair {
 		}
 	}
 	return p
+}
+
+// MovedFindings returns the old findings about those resources of a new file that were in other files than its old version. There
+// are none unless files are only positions.
+func (c *Comparison) MovedFindings(p result.FilePair, findingsOf func(*workspace.File) []diag.Finding) (findings []diag.Finding) {
+	if !c.FilesArePositions {
+		return nil
+	}
+
+	has := resourceNamesOf(p.New)
+	for _, other := range c.Files.Changed {
+		if other.Old == nil || other.Old == p.Old || !side.IsConfiguration(other.Old) {
+			continue
+		}
+		stays := resourceNamesOf(other.New)
+		findings = append(findings, grouping.Where(findingsOf(other.Old), func(f diag.Finding) bool { return has[f.Resource] && !stays[f.Resource] })...)
+	}
+	return findings
+}
+
+// resourceNamesOf returns the names under which findings know the resources of a file, which may be nil.
+func resourceNamesOf(f *workspace.File) map[string]bool {
+	if f == nil {
+		return nil
+	}
+	entries := slices.Concat(f.Resources, grouping.Map(f.Configs, func(c *eds.Config) *eds.Resource { return c.Entry }))
+	return grouping.Set(entries, func(r *eds.Resource) string { return r.Name })
 }
 
 // SettlesKey reports whether a key that was ambiguous for a file is now followed.

@@ -1,9 +1,13 @@
 package match
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/revision"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/model/plan"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -27,10 +31,15 @@ type Options struct {
 	Submodules []string
 	// Checkout is set if the sides are a revision and the working tree.
 	Checkout *Checkout
-	// HasStalePaths is set if an environment lists a path that is gone. What it lacks then only follows from that mistake.
-	HasStalePaths bool
 
-	// Package impact sets these for each part of the input.
+	// Package impact sets these for each scope.
+	Templates  []Template       // that may belong to its new side
+	Departures []plan.Departure // the resources whose new place is unclear
+	Separated  []string         // the old files that were only inferred to belong to it, and that new settings deploy elsewhere
+	// FilesArePositions is set if each side is deployed together, so that it does not matter which file has a resource.
+	FilesArePositions bool
+	// Former has, for a scope that is new, the old versions of the files that it shares with others.
+	Former    map[*workspace.File]*workspace.File
 	Meshes    istio.Comparisons // of the whole input, of which the sides may be one part
 	Generated bool              // the sides are what istiod sends to one proxy
 }
@@ -45,13 +54,20 @@ type Checkout struct {
 	Gated bool
 	// LentClusters is a glob of --cluster that could not be applied to the revision, whose assignments get the new clusters.
 	LentClusters string
-	// Built has the files of both sides that were compared in their Kustomize builds, and Reported those that these refer to and
+	// Built has the files of both sides that were compared in their environments and builds, and Reported those that these refer to and
 	// that have a result.
 	Built    []*workspace.File
 	Reported []string
+
+	whole *Checkout // set for a part
+}
+
+// Touches reports whether a file may have changed.
+func (c *Checkout) Touches(name string) bool {
+	return slices.Contains(cmp.Or(c.whole, c).Changed, name)
 }
 
 // WithoutChanges returns the checkout for a comparison of a part, which need not account for the changed files.
 func (c *Checkout) WithoutChanges() *Checkout {
-	return &Checkout{Gated: c.Gated, Checkout: revision.Checkout{Origins: c.Origins, InScope: c.InScope, IsSetting: c.IsSetting}}
+	return &Checkout{Gated: c.Gated, whole: c, Checkout: revision.Checkout{Origins: c.Origins, InScope: c.InScope, IsSetting: c.IsSetting}}
 }

@@ -3,6 +3,7 @@ package match
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/pairing"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -19,7 +20,8 @@ func (c *Comparison) pairProxies() []ProxyPair {
 
 	oldKey := func(p *side.Proxy) pairing.Key { return proxyKey(c.Old, p) }
 	newKey := func(p *side.Proxy) pairing.Key { return proxyKey(c.New, p) }
-	pairs := ByKeys(before, after, oldKey, newKey)
+	pairs, before, after := c.pairByNode(before, after)
+	pairs = append(pairs, ByKeys(before, after, oldKey, newKey)...)
 	for _, p := range newRoutes {
 		pairs = append(pairs, ProxyPair{New: p})
 	}
@@ -27,6 +29,24 @@ func (c *Comparison) pairProxies() []ProxyPair {
 		pairs = append(pairs, ProxyPair{Old: p})
 	}
 	return pairs
+}
+
+// pairByNode pairs the proxies whose node is unique on both sides, if files are only positions. It also returns the others.
+func (c *Comparison) pairByNode(before, after []*side.Proxy) (pairs []ProxyPair, was, now []*side.Proxy) {
+	if !c.FilesArePositions {
+		return nil, before, after
+	}
+
+	nodeOf := func(p *side.Proxy) string { return proxyKey(c.New, p).Owner }
+	isPaired := map[*side.Proxy]bool{}
+	for _, same := range grouping.By(slices.Concat(before, after), nodeOf) {
+		if len(same) == 2 && same[0].Bootstrap != nil && slices.Contains(before, same[0]) && slices.Contains(after, same[1]) {
+			pairs = append(pairs, ProxyPair{Old: same[0], New: same[1]})
+			isPaired[same[0]], isPaired[same[1]] = true, true
+		}
+	}
+	isLeft := func(p *side.Proxy) bool { return !isPaired[p] }
+	return pairs, grouping.Where(before, isLeft), grouping.Where(after, isLeft)
 }
 
 func proxyKey(s *side.Index, p *side.Proxy) pairing.Key {

@@ -105,6 +105,13 @@ func (l *listener) nameChains() {
 	}
 }
 
+func (ch *chain) hasInlineRoutes() bool { return ch.config != nil && ch.rds == nil }
+
+// loadsRoutes reports whether a chain has its routes from an RDS file that was read.
+func (ch *chain) loadsRoutes() bool {
+	return ch.config != nil && ch.rds != nil && ch.routes.Resource != nil && ch.routes.Resource.Followed
+}
+
 // serverName returns the first of the server names that a chain matches, or "".
 func (ch *chain) serverName() string {
 	if names := ch.filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
@@ -248,6 +255,7 @@ func (c *Comparer) removeListener(l *listener, isReason bool) {
 	case !isReason || c.Unlinked.LedTo(l.at.File, r.Changes[0].Line):
 	case l.message != nil:
 		r.Fail(result.ReasonRemoved, r.Changes[0], "listener %s is removed", result.TheSubject)
+	case c.ExplainUnmet(r, match.RefOfRoutes(l.chains[0].config, l.at.File)):
 	default:
 		r.AskReview(result.ReasonRemoved, r.Changes[0], "route configuration "+result.TheSubject+" is removed", "no listener outside the input uses it")
 	}
@@ -256,9 +264,6 @@ func (c *Comparer) removeListener(l *listener, isReason bool) {
 
 // compareListeners returns the names of the filter chains whose routes only one side has.
 func (c *Comparer) compareListeners(p match.ProxyPair, was, now *listener) (skipped []string, err error) {
-	if was.message == nil && c.losesName(was.chains[0].config, now.chains[0].config) {
-		c.removeListener(was, true)
-	}
 	if was.message != nil {
 		r := result.New(now.name, was.at.File, now.at.File)
 		skip := []string{"Listener.filter_chains", "Listener.default_filter_chain", "HttpConnectionManager.route_config"}
@@ -273,8 +278,7 @@ func (c *Comparer) compareListeners(p match.ProxyPair, was, now *listener) (skip
 		switch {
 		case !c.concerns(pair.Old.node(), pair.New.node()):
 			continue
-		case c.losesRoutes(pair.Old, pair.New), c.fallsToOtherRoutes(pair.Old, pair.New):
-			c.reportLostRoutes(pair.Old, pair.New)
+		case pair.Old != nil && pair.New != nil && c.IsUnmet(match.RefOfRoutes(pair.Old.config, pair.Old.routes.File)):
 		case pair.Old != nil && pair.New != nil && pair.Old.Known != pair.New.Known:
 			skipped = append(skipped, pair.New.Name)
 		case pair.Old == nil || pair.New == nil:

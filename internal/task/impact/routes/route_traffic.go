@@ -63,6 +63,7 @@ func (c *chainComparison) addTraffic(r *result.Result, was, now node) error {
 	c.qualifyTraffic(r, &was, after)
 	r.Destinations = destinationChange(&was, &now)
 	c.reviewRename(r)
+	c.failUnknownClusters(r, before, after)
 	measure.ReviewUpstreams(r, c.proxies.Old.Deployment, c.proxies.New.Deployment)
 	c.addRouteLoads(r, before, after)
 	return c.showKeptHosts(r, after)

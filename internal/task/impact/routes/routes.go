@@ -41,7 +41,11 @@ func (c *Comparer) compareChains(p match.ProxyPair, was, now *chain, selectedByN
 	}
 	r := now.node().newResult(was.at.File, now.at.File)
 	if was.filters != nil && now.filters != nil {
-		found := c.differences(p, was.filters, now.filters, protodiff.Options{Skip: []string{"HttpConnectionManager.route_config"}})
+		skip := []string{"HttpConnectionManager.route_config"}
+		if was.loadsRoutes() && now.hasInlineRoutes() || was.hasInlineRoutes() && now.loadsRoutes() {
+			skip = append(skip, "HttpConnectionManager.rds")
+		}
+		found := c.differences(p, was.filters, now.filters, protodiff.Options{Skip: skip})
 		if was.tcp != nil && now.tcp != nil { // it is compared as a route
 			found = slices.DeleteFunc(found, func(d protodiff.Difference) bool {
 				return slices.ContainsFunc(d.Fields, func(f protoreflect.FieldDescriptor) bool { return f.Parent().Name() == "TcpProxy" })

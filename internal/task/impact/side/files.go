@@ -11,7 +11,7 @@ import (
 
 // IsConfiguration reports whether a file was read as Envoy configuration.
 func IsConfiguration(f *workspace.File) bool {
-	return (!f.Skipped || len(f.Configs) > 0) && !f.Unevaluated()
+	return f.IsConfiguration()
 }
 
 // HasDump reports whether a file holds a config dump.

@@ -117,25 +117,6 @@ func (s *Index) addClusters() {
 	}
 }
 
-// DeploymentOf returns the deployment of a resource's cluster, which need not be a proxy. It returns nil if there is no cluster.
-func (s *Index) DeploymentOf(r *eds.Resource) *deployment.Deployment {
-	for _, f := range s.Files {
-		if d := f.Deployments.Of(r); d != nil {
-			return d
-		}
-	}
-	return nil
-}
-
-// Links returns the pairs among the files of a side.
-func (s *Index) Links() deployment.Links {
-	i := slices.IndexFunc(s.Files, func(f *workspace.File) bool { return f.Deployments != nil && f.Rendering == nil })
-	if i < 0 {
-		return deployment.Links{}
-	}
-	return s.Files[i].Deployments.Links()
-}
-
 // PairedName returns the name that a file has on the new side, or its own if it has none there.
 func (s *Index) PairedName(file string) string { return cmp.Or(s.NewNames[file], file) }
 

@@ -54,6 +54,11 @@ func (p *Proxy) Uses(cluster string) bool {
 	})
 }
 
+// SendsTo is like Uses, but leaves out the routes that give a cluster a weight of 0.
+func (p *Proxy) SendsTo(cluster string) bool {
+	return p.Uses(cluster) && (p.MayCall(cluster) || !route.SelectedSubsets(p.Deployment, cluster, &simulate.Options{}).IsIdle())
+}
+
 // MayUse reports whether anything in a proxy, which may be nil, can send requests to a cluster.
 func (p *Proxy) MayUse(cluster string) bool {
 	routingIsUnknown := p == nil || len(p.Splits()) == 0 || p.LacksListeners()

@@ -1,7 +1,9 @@
 package side
 
 import (
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -44,4 +46,16 @@ func WithContainers(m proto.Message, names ...protoreflect.Name) proto.Message {
 		out.Mutable(out.Descriptor().Fields().ByName(name))
 	}
 	return out.Interface()
+}
+
+// AskSameSource reports whether two versions of rds ask the same source, whatever their timeouts. Two files count as one source.
+func AskSameSource(a, b *hcmv3.Rds) bool {
+	if envoyapi.SourceFile(a.GetConfigSource()) != "" {
+		return envoyapi.SourceFile(b.GetConfigSource()) != ""
+	}
+
+	sourceOf := func(rds *hcmv3.Rds) *corev3.ConfigSource {
+		return &corev3.ConfigSource{ConfigSourceSpecifier: rds.GetConfigSource().GetConfigSourceSpecifier()}
+	}
+	return proto.Equal(sourceOf(a), sourceOf(b))
 }
