@@ -17,7 +17,10 @@ inputs:
     description: The highest factor by which the load of a host may rise. It replaces the limits in .edsctl.yaml. The default is 2 wherever that file sets none, unless max-shift is set as an input or for the whole project, or the runner has user-level settings.
     default: ""
   max-shift:
-    description: The largest share of a route's or cluster's traffic that may move, such as 10% for a canary step
+    description: The largest share of a route's or cluster's traffic that may move, including what moves to new hosts
+  labels:
+    description: The names of the pull request's labels, as a JSON array. A label "accept KIND:SUBJECT" approves that entry of the gate's report, even a FAIL. It may have no *.
+    default: ""
     default: ""
   render:
     description: Commands whose output is checked and compared, one [NAME=]COMMAND per line
@@ -98,11 +101,12 @@ runs:
         INPUT_GATE: ${{ inputs.gate }}
         INPUT_MAX_LOAD: ${{ inputs.max-load }}
         INPUT_MAX_SHIFT: ${{ inputs.max-shift }}
+        INPUT_LABELS: ${{ inputs.labels }}
         INPUT_ALLOW_RENDER: ${{ inputs.allow-render }}
         INPUT_RENDER: ${{ inputs.render }}
       run: |
         if [[ -z $INPUT_BASE ]]; then
-          gate_inputs=$INPUT_GATE$INPUT_MAX_LOAD$INPUT_MAX_SHIFT$INPUT_ARGS
+          gate_inputs=$INPUT_GATE$INPUT_MAX_LOAD$INPUT_MAX_SHIFT$INPUT_LABELS$INPUT_ARGS
           if [[ $GITHUB_EVENT_NAME != pull_request* || $gate_inputs != *[![:space:]]* ]]; then exit 0; fi
           echo "::error::the gate has inputs, but cannot run without the input base; set base: origin/$GITHUB_BASE_REF"
           exit 2
@@ -121,6 +125,21 @@ runs:
         for command in "${commands[@]}"; do args+=(--render "$command"); done
         gate=(${INPUT_GATE:+--gate "$INPUT_GATE"} ${INPUT_MAX_LOAD:+--max-load "$INPUT_MAX_LOAD"} ${INPUT_MAX_SHIFT:+--max-shift "$INPUT_MAX_SHIFT"})
         if [[ $INPUT_ALLOW_RENDER == true ]]; then args+=(--allow-render); fi
+        # A label can hold any character, so the list is JSON, and no label is written to the log, which runs commands.
+        if [[ -n $INPUT_LABELS ]]; then
+          approvals='(. // [])[] | select(startswith("accept ")) | (ltrimstr("accept ") | gsub("\u0000"; "_")), "\u0000"'
+          if ! jq -j "$approvals" <<< "$INPUT_LABELS" > "$RUNNER_TEMP/edsctl-labels" 2> /dev/null; then
+            echo "::error::the input labels needs jq, and must be a JSON array of names, as toJSON(github.event.pull_request.labels.*.name) gives"
+            exit 2
+          fi
+          while IFS= read -r -d '' approval; do
+            if [[ $approval == ?*:?* && $approval != *'*'* ]]; then
+              args+=("--accept=$approval")
+            else
+              echo "::warning::a label that begins with 'accept' approves nothing unless it has the form 'accept KIND:SUBJECT', without *"
+            fi
+          done < "$RUNNER_TEMP/edsctl-labels"
+        fi
         # The default is a setting of the user, so that the project and its environments can replace it.
         case $OSTYPE in
           darwin*) settings="$HOME/Library/Application Support" ;;
