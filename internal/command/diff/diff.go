@@ -72,9 +72,10 @@ Exits 1 if there is a change of the first two groups. With --max-load,
 for a change that a person should look at, and otherwise PASS. FAIL and REVIEW
 exit 1. Once the change has been reviewed, add --gate harm, and only FAIL does.
 
-Use --max-load 2 for pull requests. Drains, rolling updates and scaling then
-pass, unless they lose requests or more than double a host's usual share. A move
-to another cluster or subset needs review, unless --max-shift allows it.`,
+Use --max-load 2 for pull requests. Drains, rolling updates, scaling, a canary's
+steps of up to 10% and its rollback then pass, unless they lose requests or more
+than double a host's usual share. Other moves between clusters or subsets need
+review, unless --max-shift allows them.`,
 		Example: `  edsctl diff --base origin/main --max-load 2
   edsctl diff old.yaml new.yaml --max-shift 10%
   edsctl diff eds.yaml xds://127.0.0.1:18000/web --plaintext

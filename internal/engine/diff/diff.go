@@ -80,6 +80,7 @@ type Limit string
 // The directions.
 const (
 	Raised    Limit = "raised"
+	Lifted    Limit = "lifted" // a timeout is turned off, or raised more than tenfold
 	Lowered   Limit = "lowered"
 	SameLimit Limit = "same" // one version spells out the default
 )

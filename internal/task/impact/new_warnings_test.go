@@ -110,7 +110,7 @@ func TestBreakerOfZero(t *testing.T) {
 		{"ignore comment", with("cluster: web", ""), web.edited("\n  clusters:", "\n  # edsctl:ignore circuit-breaker-zero\n  clusters:"), fails},
 		{"requests arrive", with("cluster: next", closed), web, "fail circuit-breaker-zero shift"},
 		{"mirror promoted", with("cluster: next, request_mirror_policies: [{cluster: web}]", closed), web, "fail circuit-breaker-zero shift route.request_mirror_policies"},
-		{"more requests", with("weighted_clusters: {clusters: [{name: web, weight: 1}, {name: next, weight: 1}]}", closed), web, "fail circuit-breaker-zero shift"},
+		{"more requests", with("weighted_clusters: {clusters: [{name: web, weight: 1}, {name: next, weight: 1}]}", closed), web, "fail circuit-breaker-zero"},
 		{"closed already", web, web.edited("stat_prefix: in", "stat_prefix: edge"), "pass"},
 		{"opened", web, with("cluster: web", ""), "pass x1"},
 	})

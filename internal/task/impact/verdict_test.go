@@ -248,6 +248,7 @@ func TestVerdictsOnSettings(t *testing.T) {
 		return `stats_sinks: [{name: s, typed_config: {"@type": type.googleapis.com/envoy.config.metrics.v3.StatsdSink, ` +
 			"tcp_cluster_name: " + name + "}}]\n"
 	}
+	const adminPort = "admin.address.socket_address.port_value"
 	admin := func(address string, port int) fileSet {
 		return with(fmt.Sprintf("admin: {address: {socket_address: {address: %q, port_value: %d}}}\n", address, port), "stats")
 	}
@@ -259,9 +260,9 @@ func TestVerdictsOnSettings(t *testing.T) {
 		{"sink with an unknown cluster", with("", "stats"), with(sink("typo"), "stats"), "fail rejected"},
 		{"unknown before too", with(sink("typo"), "stats"), with(sink("typo")+"node: {}", "stats"), "pass"},
 		{"cluster of a sink renamed", with(sink("stats"), "stats"), with(sink("stats"), "metrics"), "fail rejected removed"},
-		{"admin port moves", admin("127.0.0.1", 9901), admin("127.0.0.1", 9902), "pass"},
-		{"admin port of a listener", admin("127.0.0.1", 9901), admin("127.0.0.1", 80), "fail rejected"},
-		{"admin port in another family", admin("127.0.0.1", 9901), admin("::1", 80), "pass"},
+		{"admin port moves", admin("127.0.0.1", 9901), admin("127.0.0.1", 9902), "review " + adminPort},
+		{"admin port of a listener", admin("127.0.0.1", 9901), admin("127.0.0.1", 80), "fail rejected " + adminPort},
+		{"admin port in another family", admin("127.0.0.1", 9901), admin("::1", 80), "review admin.address.socket_address.address+" + adminPort},
 		{
 			"predicate without a type", retries(""), retries("{name: envoy.retry_host_predicates.previous_hosts}"),
 			"fail rejected+route.retry_policy.retry_host_predicate",

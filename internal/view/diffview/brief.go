@@ -229,6 +229,9 @@ func (b brief) list() (page layout.Blocks) {
 		}
 	}
 
+	if text := b.standingApproval(); text != nil {
+		page.Add(layout.Paragraph{Prefix: "  ", Marker: "- ", Text: text})
+	}
 	if counted {
 		page.Add(layout.Paragraph{Prefix: "  ", Marker: "- ", Text: layout.Plain(b.hostsLine()), Wrap: layout.WrapOnTerminal})
 	}

@@ -212,6 +212,8 @@ func changeEntry(s *gate.Subject, c *diff.Change) *entry {
 	switch {
 	case c.Limit == diff.Raised:
 		e.words += ", a higher limit"
+	case c.Limit == diff.Lifted:
+		e.words += ", which is no limit or more than ten times the old one"
 	case c.Limit == diff.SameLimit:
 		e.words += ", the same limit"
 	case c.Effect == diff.NoEffect:

@@ -64,6 +64,9 @@ func (a annotator) entries(b brief) {
 	if load := b.highestLoad(); load != "" {
 		a.log(load)
 	}
+	if text := b.standingApproval(); text != nil {
+		a.log(text.String())
+	}
 }
 
 func (a annotator) changes(groups diffGroups) {

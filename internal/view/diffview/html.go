@@ -79,6 +79,9 @@ func (b brief) addTo(page *htmlreport.Page) {
 		}
 		page.Lists = append(page.Lists, list)
 	}
+	if text := b.standingApproval(); text != nil {
+		page.Notes = append(page.Notes, text.String())
+	}
 }
 
 func groupSection(title string, group []Assignment, alert bool) htmlreport.Section {

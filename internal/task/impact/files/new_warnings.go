@@ -160,6 +160,12 @@ func (c *Comparer) needsReason(f *diag.Finding, about *eds.Resource) bool {
 	if isEmptySubset(f) && slices.ContainsFunc(c.Report.Results, showsHarm) {
 		return false
 	}
+	failsHiding := func(r *result.Result) bool {
+		return slices.Contains(r.Hides, result.FileLine{File: f.File, Line: f.Span.Start.Line})
+	}
+	if f.Rule == result.ReasonShadowed && slices.ContainsFunc(c.Report.Results, failsHiding) {
+		return false
+	}
 	isIdleCluster := func(r *result.Result) bool { return r.IsIdle && isAbout(r, about) }
 	if result.IsLossRule(f.Rule) && slices.ContainsFunc(c.Report.Results, isIdleCluster) {
 		return false

@@ -70,7 +70,7 @@ func ParseAcceptance(text string) (Acceptance, error) {
 
 // Approves reports whether a reason is accepted. The name of a field also approves the fields inside it.
 func (a Acceptance) Approves(r result.Reason) bool {
-	ofField := r.Change != nil && (a.kind == anyNotComputed || strings.Contains("."+r.Kind+".", "."+a.kind+"."))
+	ofField := r.Change != nil && a.kind == anyNotComputed || r.IsAboutField(a.kind)
 	if a.kind != r.Kind && !ofField {
 		return false
 	}

@@ -98,7 +98,7 @@ func describes(r *result.Result, reason *result.Reason, c *diff.Change) bool {
 	case reroutesDomain && reason.Kind == result.ReasonFailures && reason.Line == c.Line:
 		return true
 	case c.Field == "rerouted":
-		return reason.Kind == result.ReasonShift || reason.Kind == result.ReasonUnblocked || r.Unmatched != ""
+		return slices.Contains([]string{result.ReasonShift, result.ReasonUnblocked, result.ReasonShadowed}, reason.Kind) || r.Unmatched != ""
 	}
 	return reason.Kind == result.ReasonRemoved && len(r.Changes) == 1 && c.Address == ""
 }

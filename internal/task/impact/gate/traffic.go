@@ -69,7 +69,11 @@ func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest fl
 // countedShift returns the share of a shift, or 0 if it needs neither a limit nor a review.
 func countedShift(r *result.Result, t *diff.Traffic, shift result.Shift, p Policy) float64 {
 	switch {
-	case p.MaxShift != nil, shift.Redirected > newlyLost(t)+result.Negligible:
+	case p.MaxShift != nil:
+		return shift.Share
+	case p.MaxLoad != nil && r.IsCanaryStep[result.ClientOf(t)]:
+		return 0
+	case shift.Redirected > newlyLost(t)+result.Negligible:
 		return shift.Share
 	case p.MaxLoad != nil:
 		return 0

@@ -56,12 +56,23 @@ func LimitOf(d *protodiff.Difference) diff.Limit {
 	switch before, after, ok := fieldclass.CompareLimits(d.Fields, d.OldValue, d.NewValue); {
 	case !ok:
 		return ""
+	case liftsTimeout(d, before, after):
+		return diff.Lifted
 	case after > before:
 		return diff.Raised
 	case after < before:
 		return diff.Lowered
 	}
 	return diff.SameLimit
+}
+
+// maxTimeoutFactor is how much longer a timeout may get without a review. More is often a mistaken unit.
+const maxTimeoutFactor = 10
+
+// liftsTimeout reports whether a limit is a timeout that is turned off, or becomes much longer. The values are in seconds.
+func liftsTimeout(d *protodiff.Difference, before, after float64) bool {
+	isTimeout := d.Fields[len(d.Fields)-1].Message().Name() == "Duration"
+	return isTimeout && after/before > maxTimeoutFactor+result.Negligible
 }
 
 // endsUnlimitedTime reports whether a timeout that was turned off with 0s now applies.

@@ -118,8 +118,16 @@ func (m Moves) NoHostGains() bool {
 	return !hasLeavers || busiestNewcomer <= busiest+Negligible
 }
 
-// betweenClusters is the share that moves to another cluster, or between the hosts and an answer of the proxy itself.
-func (m Moves) betweenClusters() float64 {
+// Redirected is the share that moves to another cluster, to a standby or to another region, or that starts or stops falling back.
+func (m Moves) Redirected() float64 {
+	if ChangesFallback(m.traffic) {
+		return m.Total()
+	}
+	return max(m.BetweenClusters(), m.toStandby(), m.betweenRegions())
+}
+
+// BetweenClusters is the share that moves to another cluster, or between the hosts and an answer of the proxy itself.
+func (m Moves) BetweenClusters() float64 {
 	deltas := map[string]float64{}
 	for _, h := range m.hosts {
 		deltas[h.latest().Cluster] += h.after - h.before

@@ -131,5 +131,10 @@ func WithRelated(reasons []Reason) (all []Reason) {
 // that is, which does not count.
 func (r Reason) IsFailure() bool { return r.Level == Fail && !r.IsRoutedLoad() }
 
+// IsAboutField reports whether a reason is a change of a field, or of one inside it, whose effect is not computed.
+func (r Reason) IsAboutField(name string) bool {
+	return r.Change != nil && strings.Contains("."+r.Kind+".", "."+name+".")
+}
+
 // IsRoutedLoad reports whether a reason is about the load of the hosts behind a route or an aggregate cluster.
 func (r Reason) IsRoutedLoad() bool { return r.Load != nil && r.Load.IsRouted }

@@ -64,6 +64,10 @@ const (
 	// REVIEW: a new EDS or RDS file is missing, but so are all the others in its directory, so another program
 	// probably generates them.
 	ReasonMissingFile = "missing-file"
+	// FAIL: a route remains, but an earlier one now takes all its requests and sends them elsewhere. The subject is the earlier route.
+	//
+	// REVIEW: the hidden route is new, or its requests keep their destination.
+	ReasonShadowed = "route-shadowed"
 	// FAIL: a cluster keeps at least one of its addresses but none of its ports, as when every endpoint moves from port 80 to
 	// 81. If all the addresses are new too, see `new-host`.
 	ReasonPort = "port_value"

@@ -54,6 +54,7 @@ var checks = []struct{ words, check string }{
 	{"file:template", "it renders what you intend, or compare that with --env-file or --render"},
 	{"referenced-file", "the configuration works with the new content"},
 	{"file:mount", "the proxy still starts from the intended files"},
+	{"bootstrap:admin", "no probe or tool needs the old address, and that only trusted clients can reach the admin interface"},
 	{"health_check", "every host passes the new health check"},
 	{"outlier_detection", "ordinary errors do not eject too many hosts"},
 	{"timeout duration", "no request or connection needs more time than the new setting allows"},
@@ -75,6 +76,10 @@ var checks = []struct{ words, check string }{
 
 // checkFor completes the words "check that" for a change whose effect is not computed.
 func (r *Result) checkFor(c *diff.Change) string {
+	if c.Limit == diff.Lifted {
+		return "requests and connections cannot pile up while a peer does not answer"
+	}
+
 	name := string(c.Kind) + ":" + c.Field
 	for _, row := range checks {
 		if slices.ContainsFunc(strings.Fields(row.words), func(w string) bool { return strings.Contains(name, w) }) {

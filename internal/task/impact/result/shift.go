@@ -18,11 +18,7 @@ type Shift struct {
 // Shift measures one locality mode of one client's traffic.
 func (r *Result) Shift(t *diff.Traffic) Shift {
 	m := MovesOf(t)
-	share := m.Total()
-	redirected := max(m.betweenClusters(), m.toStandby(), m.betweenRegions())
-	if ChangesFallback(t) {
-		redirected = share
-	}
+	share, redirected := m.Total(), m.Redirected()
 
 	if ClientOf(t) == diag.Envoy { // the shares do not show a move between subsets whose hosts are unknown
 		share = max(share, r.SubsetShift)

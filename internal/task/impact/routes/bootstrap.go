@@ -57,6 +57,7 @@ func (c *Comparer) bootstrapChanges(p match.ProxyPair, before, after *bootstrapv
 	}
 
 	was, now := c.Old.Places[before], c.New.Places[after]
+	areRunning := c.Old.IsDumped(p.Old) && c.New.IsDumped(p.New)
 	old, current := c.alignSecrets(p, before, after)
 	for _, d := range protodiff.Compare(comparableBootstrap(old), comparableBootstrap(current), skip...) {
 		change := measure.ChangeOf(c.Comparison, diff.Bootstrap, &d, was, now)
@@ -64,14 +65,23 @@ func (c *Comparer) bootstrapChanges(p match.ProxyPair, before, after *bootstrapv
 		affectsZones := movesNode || d.Through("local_cluster_name")
 		if affectsZones && p.New.Complete() {
 			change.Effect = diff.Computed
-		} else if d.Through("node") && c.Old.IsDumped(p.Old) && c.New.IsDumped(p.New) { // they show what each node was sent
+		} else if d.Through("node") && areRunning { // they show what each node was sent
 			change.Effect = diff.NoEffect
+		} else if movesAdmin(&d, before) && !areRunning { // two proxies on one host cannot have the same address
+			change.Effect = diff.NotComputed
 		}
 		changes = append(changes, change)
 	}
 
 	changes = append(changes, c.runtimeChanges(p, now.Field("layered_runtime"))...)
 	return slices.DeleteFunc(changes, c.listedWithCluster)
+}
+
+// movesAdmin reports whether a difference takes the admin interface from its address. It serves no requests itself, but
+// readiness probes use it, and whoever reaches it controls the proxy.
+func movesAdmin(d *protodiff.Difference, before *bootstrapv3.Bootstrap) bool {
+	isOfAddress := d.Name() == "admin" || strings.HasPrefix(d.Name()+".", "admin.address.")
+	return isOfAddress && before.GetAdmin().GetAddress() != nil
 }
 
 // alignSecrets redacts both messages if only one is from a config dump, in which Envoy has hidden the secrets.

@@ -1,6 +1,9 @@
 package routes
 
-import "github.com/edsctl/edsctl/internal/task/impact/match"
+import (
+	"github.com/edsctl/edsctl/internal/task/impact/match"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
+)
 
 // Comparer has the steps that compare bootstraps, listeners and routes.
 type Comparer struct {
@@ -10,6 +13,7 @@ type Comparer struct {
 	sharedRoutes    map[firstChains]*sharedRoutes
 	followedDomains map[domainMove]bool
 	sharedFlows     map[sharedFlow]flowResults
+	destinations    map[*side.Proxy]routesByDestination
 
 	// These are kept for ReviewDeadRoutes and ReviewEmptySubsets.
 	addedTargets, editedTargets []newTarget
@@ -24,5 +28,6 @@ func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
 		sharedRoutes:    map[firstChains]*sharedRoutes{},
 		followedDomains: map[domainMove]bool{},
 		sharedFlows:     map[sharedFlow]flowResults{},
+		destinations:    map[*side.Proxy]routesByDestination{},
 	}
 }

@@ -50,6 +50,12 @@ func (c *chainComparison) addTraffic(r *result.Result, was, now node) error {
 		return err
 	}
 
+	if !widened {
+		if err := c.markCanaryStep(r, before, after); err != nil {
+			return err
+		}
+	}
+
 	c.editedTargets = append(c.editedTargets, c.newTargetsOf(&now, c.proxies, r)...)
 	for _, id := range after.IDs() {
 		c.ComparedFlows[id] = !slices.ContainsFunc(r.Traffic, hidesShares)

@@ -159,10 +159,13 @@ func (c *chainComparison) compare(was, now node) error {
 	}
 
 	_, isHost := now.Message.(*routev3.VirtualHost)
-	if isHost && was.Node != nil && !c.AssignmentsOnly {
-		return c.reroute(before, after, pairs)
+	if !isHost || was.Node == nil || c.AssignmentsOnly || proto.Equal(was.Message, now.Message) {
+		return nil
 	}
-	return nil
+	if err := c.reroute(before, after, pairs); err != nil {
+		return err
+	}
+	return c.failHiddenRoutes(before, after, pairs)
 }
 
 // compareOwn adds the differences of two nodes, apart from those within their children.
@@ -225,13 +228,17 @@ func (c *chainComparison) reviewUnknownClusters(r *result.Result, added node) {
 	}
 }
 
-// settingChanges describes the differences in two nodes' settings. A route's timeout lowers no limit of gRPC, which ignores it.
+// settingChanges describes the differences in two nodes' settings. A route's timeout neither lowers nor lifts a limit of gRPC,
+// which ignores it.
 func (c *chainComparison) settingChanges(was, now node) []diff.Change {
 	settings := c.changesOf(diff.Route, c.settingDifferences(was, now), was.at, now.at)
 	for i, change := range settings {
-		lowersTimeout := change.Field == "route.timeout" && change.Limit == diff.Lowered
-		if lowersTimeout && !match.IncludesEnvoy(match.ClientsOfProxies(c.proxies)) {
+		isIgnored := change.Field == "route.timeout" && !match.IncludesEnvoy(match.ClientsOfProxies(c.proxies))
+		switch {
+		case isIgnored && change.Limit == diff.Lowered:
 			settings[i].Limit = ""
+		case isIgnored && change.Limit == diff.Lifted:
+			settings[i].Limit = diff.Raised
 		}
 	}
 	return settings
