@@ -31,7 +31,7 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 	t.Parallel()
 	const (
 		elsewhere = "192.0.2.80:18000"
-		withToken = `"team": "label-1", "link": {"auth_token": "secret-1"}`
+		withToken = `"zone": "label-1", "link": {"auth_token": "secret-1"}`
 		withOdd   = withToken + `, "license": "doubtful-value-1"`
 
 		withNested = `"app": {"license": "doubtful-value-1"}`
@@ -59,6 +59,7 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 		"a value from a flag":        {metadata: withOdd, flags: "--plaintext --node-metadata=license=given-1", sent: "label given"},
 		"a nested value":             {metadata: withNested, flags: "--plaintext", code: exit.Usage, says: `"app.license".*a mapping as a whole, in JSON`},
 		"a mapping from a flag":      {metadata: withNested, flags: `--plaintext --node-metadata=app={"license":"given-1"}`, sent: "given"},
+		"a short password":           {metadata: `"pw": "secret-1"`, flags: "--plaintext", code: exit.Usage, says: `"pw" may be secret.* add --authority ` + elsewhere},
 		"a region":                   {metadata: `"region": "label-southeast-1"`, flags: "--plaintext", sent: "label"},
 		"another node":               {metadata: withOdd, flags: "--plaintext --node-id=given-1", sent: "given"},
 		"an Istio node":              {metadata: withOdd + `, "ISTIO_VERSION": "1.31.0"`, flags: "--plaintext", sent: "label", says: `"license", "link.auth_token"`},

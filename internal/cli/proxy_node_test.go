@@ -124,8 +124,8 @@ func TestAsWhomAServerIsAsked(t *testing.T) {
 
 func TestProxyLendsNoSecretAndNoUserAgent(t *testing.T) {
 	t.Parallel()
-	node := envoyNode("edge-7", envoyapi.NewestEnvoy, `"team": "plain-1", "auth_token": "secret-1", "link": {"psk": "secret-2", "zone": "plain-2"}`+
-		`, "notes": {"applied": "{\"token\": \"secret-3\"}", "owner": "plain-3"}`)
+	node := envoyNode("edge-7", envoyapi.NewestEnvoy, `"region": "plain-1", "auth_token": "secret-1", "link": {"psk": "secret-2", "zone": "plain-2"}`+
+		`, "notes": {"applied": "{\"token\": \"secret-3\"}", "az": "plain-3"}`)
 	proxy, _ := envoyWithNode(t, node, node)
 	server, seen := serverForNodes(t, "edge-7")
 	diff := []string{"diff", "admin://" + proxy, server, "--plaintext"}

@@ -49,11 +49,7 @@ type givenBootstrap struct {
 
 // lend is the one place that decides what the server at target gets of a proxy's node.
 func (f *Flags) lend(proxy ProxyNode, target string, given givenBootstrap) (loan, error) {
-	audience := redact.OtherHost
-	if isReachedLocally(target) {
-		audience = redact.ThisMachine
-	}
-	public, private := redact.PublicNode(proxy.Node, audience)
+	public, private := redact.PublicNode(proxy.Node)
 	if len(private) == 0 { // which spares a fleet the decoding of its bootstraps
 		return loan{node: public}, nil
 	}

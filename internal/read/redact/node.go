@@ -30,20 +30,11 @@ type PrivateKey struct {
 	Privacy Privacy
 }
 
-// Audience is where the public part of a node goes.
-type Audience int
-
-// The audiences. A short value under an unknown key may be a label or a PIN, so it stays on this machine.
-const (
-	OtherHost Audience = iota
-	ThisMachine
-)
-
 // PublicNode returns a copy of a node that has only its public metadata, and the keys that it lacks. The other keys of a nested
 // mapping stay, because a server may choose its answer by them.
-func PublicNode(node *corev3.Node, to Audience) (_ *corev3.Node, removed []PrivateKey) {
+func PublicNode(node *corev3.Node) (_ *corev3.Node, removed []PrivateKey) {
 	node = proto.CloneOf(node)
-	nodeJudge{isIstioNode(node), to}.eachPrivate(node.GetMetadata(), nil, func(parent *structpb.Struct, key PrivateKey) {
+	nodeJudge{isIstio: isIstioNode(node)}.eachPrivate(node.GetMetadata(), nil, func(parent *structpb.Struct, key PrivateKey) {
 		delete(parent.Fields, key.Path[len(key.Path)-1])
 		removed = append(removed, key)
 	})
@@ -52,22 +43,22 @@ func PublicNode(node *corev3.Node, to Audience) (_ *corev3.Node, removed []Priva
 
 // HasCredential reports whether the metadata of a node, which may be nil, has a recognized credential.
 func HasCredential(node *corev3.Node) bool {
-	_, removed := PublicNode(node, ThisMachine)
+	_, removed := PublicNode(node)
 	return slices.ContainsFunc(removed, func(key PrivateKey) bool { return key.Privacy == Credential })
 }
 
-// shownMetadata returns a copy of a node's metadata with a placeholder for each value that PublicNode removes.
+// shownMetadata returns a copy of a node's metadata with a placeholder for each value that is neither public nor a label.
 func shownMetadata(node *corev3.Node) *structpb.Struct {
 	metadata := proto.CloneOf(node.GetMetadata())
-	nodeJudge{isIstioNode(node), ThisMachine}.eachPrivate(metadata, nil, func(parent *structpb.Struct, key PrivateKey) {
+	nodeJudge{isIstio: isIstioNode(node), showsLabels: true}.eachPrivate(metadata, nil, func(parent *structpb.Struct, key PrivateKey) {
 		parent.Fields[key.Path[len(key.Path)-1]] = structpb.NewStringValue(Placeholder)
 	})
 	return metadata
 }
 
 type nodeJudge struct {
-	isIstio  bool
-	audience Audience
+	isIstio     bool
+	showsLabels bool // a short value under an unknown key may be a label or a PIN, so no server gets it
 }
 
 // eachPrivate visits the private keys of a mapping in order. visit may change the key that it gets.
@@ -100,7 +91,7 @@ func (j nodeJudge) privacyOf(path []string, value *structpb.Value) Privacy {
 		return j.privacyOfParts(path, value)
 	case isKnownPath(path), isPlace(path[len(path)-1], text):
 		return isPublic
-	case isShortLabel(value) && j.audience == ThisMachine, text == "true", text == "false":
+	case isShortLabel(value) && j.showsLabels, text == "true", text == "false":
 		return isPublic
 	case j.isIstio:
 		return Dispensable

@@ -15,8 +15,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
-
-	"github.com/edsctl/edsctl/internal/base/grouping"
+	"google.golang.org/protobuf/types/known/structpb"
 )
 
 const sidecarID = "sidecar~10.4.1.2~web-0.shop~shop.svc.cluster.local"
@@ -35,14 +34,14 @@ func TestPublicNode(t *testing.T) {
 	for name, c := range map[string]struct {
 		id, metadata string
 		want         map[string]Privacy
-		onOtherHost  []string // the keys that only this machine gets
+		labels       []string // the keys that a log shows, but that no other server gets
 	}{
 		"labels": {metadata: `"team": "web", "zone": "eu-west-1a", "twelve": "abcdefghijkl", "port": 999999, "tags": ["a", 1], "auth": true, "deep": {"v": "1.2.3"}`,
-			onOtherHost: []string{"deep.v", "port", "tags", "team", "twelve"}},
+			labels: []string{"deep.v", "port", "tags", "team", "twelve"}},
 		"no labels": {
-			metadata:    `"thirteen": "abcdefghijklm", "pin": 1000000, "debt": -1000000, "odd": "p@ss word", "tags": ["a", "abcdefghijklm"], "deep": {"a": "b", "c": "abcdefghijklm"}`,
-			want:        map[string]Privacy{"thirteen": Doubtful, "pin": Doubtful, "debt": Doubtful, "odd": Doubtful, "tags": Doubtful, "deep.c": Doubtful},
-			onOtherHost: []string{"deep.a"},
+			metadata: `"thirteen": "abcdefghijklm", "pin": 1000000, "debt": -1000000, "odd": "p@ss word", "tags": ["a", "abcdefghijklm"], "deep": {"a": "b", "c": "abcdefghijklm"}`,
+			want:     map[string]Privacy{"thirteen": Doubtful, "pin": Doubtful, "debt": Doubtful, "odd": Doubtful, "tags": Doubtful, "deep.c": Doubtful},
+			labels:   []string{"deep.a"},
 		},
 		"places": {
 			metadata: `"region": "ap-southeast-1", "AWS_REGION": "ap-northeast-2", "az": "ap-southeast-1a", "availabilityZone": "northamerica-northeast1-a",
@@ -60,7 +59,7 @@ func TestPublicNode(t *testing.T) {
 				"api_token": Credential, "psk": Credential, "deep.DB_PASS": Credential, "secrets": Credential, "list": Credential,
 				"url": Credential, "credential": Credential, "role": Credential,
 			},
-			onOtherHost: []string{"deep.a"},
+			labels: []string{"deep.a"},
 		},
 		"a saved copy":     {metadata: `"license": "[redacted]", "token": "[redacted]"`, want: map[string]Privacy{"license": Dispensable, "token": Dispensable}},
 		"Gloo":             {metadata: `"role": "gloo-system~gateway-proxy"`},
@@ -82,7 +81,7 @@ func TestPublicNode(t *testing.T) {
 				"DD_LICENSE": Dispensable, "LABELS.api-token": Credential, "ANNOTATIONS.prometheus.io/path": Dispensable,
 				"PROXY_CONFIG.proxyMetadata.LICENSE": Dispensable, "PROXY_CONFIG.tracing.lightstep.accessToken": Credential,
 			},
-			onOtherHost: []string{"TIER"},
+			labels: []string{"TIER"},
 		},
 		"a key in place of its file": {
 			id: sidecarID, metadata: `"TLS_CLIENT_KEY": "-----BEGIN PRIVATE KEY-----\nMIGHAgEAMBMG\n-----END PRIVATE KEY-----"`,
@@ -90,25 +89,33 @@ func TestPublicNode(t *testing.T) {
 		},
 	} {
 		node := nodeWith(t, c.id, c.metadata)
-		public, removed := PublicNode(node, ThisMachine)
+		logged := Exchanged(&discoveryv3.DeltaDiscoveryRequest{Node: node}).(*discoveryv3.DeltaDiscoveryRequest).GetNode()
+		public, removed := PublicNode(node)
+		var labels []string
 		got := map[string]Privacy{}
 		for _, key := range removed {
-			got[strings.Join(key.Path, ".")] = key.Privacy
+			value := structpb.NewStructValue(logged.GetMetadata())
+			for _, part := range key.Path {
+				value = value.GetStructValue().GetFields()[part]
+			}
+			if value.GetStringValue() == Placeholder {
+				got[strings.Join(key.Path, ".")] = key.Privacy
+			} else {
+				labels = append(labels, strings.Join(key.Path, "."))
+			}
 		}
 		if diff := cmp.Diff(c.want, got); len(got)+len(c.want) > 0 && diff != "" {
 			t.Errorf("%s: (-want +got):\n%s", name, diff)
 		}
 
-		_, withheld := PublicNode(public, OtherHost)
-		if got := grouping.Map(withheld, func(key PrivateKey) string { return strings.Join(key.Path, ".") }); !slices.Equal(got, c.onOtherHost) {
-			t.Errorf("%s: another host also lacks %q, want %q", name, got, c.onOtherHost)
+		if !slices.Equal(labels, c.labels) {
+			t.Errorf("%s: a log also shows %q, want %q", name, labels, c.labels)
 		}
 
-		if _, left := PublicNode(public, ThisMachine); len(left) > 0 || !proto.Equal(node, nodeWith(t, c.id, c.metadata)) {
+		if _, left := PublicNode(public); len(left) > 0 || !proto.Equal(node, nodeWith(t, c.id, c.metadata)) {
 			t.Errorf("%s: the copy still has %v, or the original has changed", name, left)
 		}
-		logged := Exchanged(&discoveryv3.DeltaDiscoveryRequest{Node: node}).(*discoveryv3.DeltaDiscoveryRequest).GetNode()
-		if shown, hidden := PublicNode(logged, ThisMachine); !proto.Equal(shown, public) || strings.Count(logged.String(), Placeholder) != len(hidden) {
+		if shown, _ := PublicNode(logged); !proto.Equal(shown, public) {
 			t.Errorf("%s: a log shows %v", name, logged)
 		}
 	}

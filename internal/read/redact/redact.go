@@ -47,8 +47,8 @@ func Dump[M proto.Message](m M) M {
 	return m
 }
 
-// Exchanged redacts a discovery request or response for a log or a recording. Of a node, it leaves the values that PublicNode
-// does. It drops the payloads of unknown types, in which it cannot find secrets.
+// Exchanged redacts a discovery request or response for a log or a recording. Of a node, it leaves the public values and
+// the labels. It drops the payloads of unknown types, in which it cannot find secrets.
 func Exchanged(m proto.Message) proto.Message {
 	type request interface {
 		GetNode() *corev3.Node
