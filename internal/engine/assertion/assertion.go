@@ -95,7 +95,7 @@ func (a *Assertion) evaluate(functions selectorFunctions, answersTo expression.N
 	if err != nil {
 		return Outcome{}, err
 	}
-	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState), a.analysis.Operators(answersTo))
+	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState), a.analysis.Operators(answersTo, nil))
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -121,7 +121,7 @@ func (a *Assertion) outcomeOf(value ref.Val, details *cel.EvalDetails, err error
 	}
 	holds, ok := value.Value().(bool)
 	if !ok {
-		return Outcome{}, fmt.Errorf("must be true or false, but is %v", value.Value())
+		return Outcome{}, fmt.Errorf("must be true or false, but is %s", show(value))
 	}
 	out := Outcome{Assertion: a, Holds: holds}
 	if !holds {

@@ -108,8 +108,21 @@ func isOperator(name string) bool {
 	return strings.HasPrefix(name, "_") || strings.HasPrefix(name, "!") || strings.HasPrefix(name, "-") || strings.HasPrefix(name, "@")
 }
 
+// isComputed reports whether a value is a list or map that an expression has made. Its items may share their parts many times over.
+func isComputed(v ref.Val) bool {
+	switch v.Value().(type) {
+	case []ref.Val, map[ref.Val]ref.Val:
+		return true
+	}
+	return false
+}
+
 // show writes a value in one line.
 func show(v ref.Val) string {
+	if weightOf(v, maxValueLength) > maxValueLength && isComputed(v) {
+		return "a large " + v.Type().TypeName()
+	}
+
 	var text string
 	switch x := v.Value().(type) {
 	case float64:

@@ -21,7 +21,7 @@ import (
 const MaxCost = 10_000_000
 
 // endpointsPerCost is how many endpoints a selector can test for one unit of cost.
-const endpointsPerCost = 10
+const endpointsPerCost = 5
 
 // ErrTooCostly says that the assertions have used up MaxCost.
 var ErrTooCostly = fmt.Errorf("the assertions exceed the cost limit of %d operations", MaxCost)
@@ -31,6 +31,9 @@ var flagVariables = []string{"capacity", "failures", "fleet", "keys", "outcome",
 
 // CheckStanding returns the first mistake in a standing assertion.
 func CheckStanding(text string) error {
+	if err := checkSize(text); err != nil {
+		return fmt.Errorf("the assertion is too large: %w", err)
+	}
 	compiled, err := Compile([]string{text})
 	if err != nil {
 		return err
@@ -106,7 +109,7 @@ func (s *Standing) takeEvaluator() *evaluator {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.idle) == 0 {
-		return &evaluator{run: s, programs: map[*Assertion]cel.Program{}}
+		return &evaluator{run: s, programs: map[*Assertion]cel.Program{}, patterns: map[string]pattern{}}
 	}
 	e := s.idle[len(s.idle)-1]
 	s.idle = s.idle[:len(s.idle)-1]
@@ -125,6 +128,7 @@ type evaluator struct {
 	run      *Standing
 	env      *cel.Env
 	programs map[*Assertion]cel.Program
+	patterns map[string]pattern // by their source
 	in       *Input
 }
 
@@ -136,16 +140,15 @@ func (e *evaluator) programOf(a *Assertion) (_ cel.Program, err error) {
 	}
 	if e.programs[a] == nil {
 		answersTo := func(address, name string) bool { return e.in.answersTo(address, name) }
-		e.programs[a], err = e.env.Program(a.ast, a.analysis.Operators(answersTo), cel.EvalOptions(cel.OptTrackState), cel.CostLimit(MaxCost))
+		e.programs[a], err = e.env.Program(a.ast, a.analysis.Operators(answersTo, e.spendOnOperands), cel.CustomDecoratorV2(e.replaceMatches),
+			cel.EvalOptions(cel.OptTrackState), cel.CostTracking(e), cel.CostLimit(MaxCost))
 	}
 	return e.programs[a], err
 }
 
 func (e *evaluator) compute(function string, selection selector.Selector) (float64, error) {
 	r := e.in.result
-	if err := e.run.Spend(uint64(len(r.Endpoints) / endpointsPerCost)); err != nil {
-		return 0, err
-	}
+	e.spend(len(selector.Members(selection)) * (selectorCost + len(r.Endpoints)/endpointsPerCost))
 	if function == expression.ShareFunction {
 		share, _ := r.Share(selection) // the error says that there is no such endpoint
 		return share, nil

@@ -12,6 +12,7 @@ import (
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -250,6 +251,6 @@ func either(a, b description) description {
 		return description{kind: a.kind}
 	}
 
-	a.literals = slices.Concat(a.literals, b.literals)
+	a.literals = grouping.Distinct(slices.Concat(a.literals, b.literals))
 	return a
 }

@@ -34,7 +34,7 @@ func TestOtherComparisonsAreUnchanged(t *testing.T) {
 				if issues.Err() != nil {
 					t.Fatal(issues.Err())
 				}
-				if got, want := evaluate(parsed, Analyze(parsed).Operators(nil)), evaluate(parsed); got != want {
+				if got, want := evaluate(parsed, Analyze(parsed).Operators(nil, nil)), evaluate(parsed); got != want {
 					t.Errorf("%s %s %s is %s, want %s", a, operator, b, got, want)
 				}
 			}

@@ -19,8 +19,9 @@ type operands struct {
 
 func (o operands) hasCount() bool { return o.left.role == countRole || o.right.role == countRole }
 
-// Operators gives the expression's program the comparisons and the arithmetic of this package.
-func (a *Analysis) Operators(answersTo NameTest) cel.ProgramOption {
+// Operators gives the expression's program the comparisons and the arithmetic of this package. before, which may be nil, sees the
+// operands first.
+func (a *Analysis) Operators(answersTo NameTest, before func(a, b ref.Val)) cel.ProgramOption {
 	replacements := map[int64]operator{}
 	for _, e := range a.parts {
 		if call := e.AsCall(); len(call.Args()) == 2 {
@@ -35,7 +36,12 @@ func (a *Analysis) Operators(answersTo NameTest) cel.ProgramOption {
 			return step, nil
 		}
 
-		apply := func(args ...ref.Val) ref.Val { return replacement(args[0], args[1]) }
+		apply := func(args ...ref.Val) ref.Val {
+			if before != nil {
+				before(args[0], args[1])
+			}
+			return replacement(args[0], args[1])
+		}
 		return interpreter.NewCall(call.ID(), call.Function(), call.OverloadID(), call.Args(), apply), nil
 	})
 }

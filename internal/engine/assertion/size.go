@@ -1,0 +1,62 @@
+package assertion
+
+import (
+	"errors"
+	"fmt"
+
+	"cel.dev/cel-go/common/ast"
+)
+
+// This file refuses a standing assertion whose types and values could grow too fast for any count of the cost. Each loop of
+// [1].map(x, [x, x]).map(x, [x, x]) doubles them, even while they are checked.
+
+const (
+	maxLiteralItems = 1000 // in all lists and maps of an assertion
+	maxGrowth       = 1000 // see growthOf
+)
+
+// checkSize leaves syntax errors to the compiler.
+func checkSize(text string) error {
+	env, err := newEnvironment(nil)
+	if err != nil {
+		return err
+	}
+	parsed, _ := env.Parse(text)
+	if parsed == nil {
+		return nil
+	}
+
+	root := ast.NavigateAST(parsed.NativeRep())
+	items := 0
+	for _, e := range ast.MatchDescendants(root, ast.AllMatcher()) {
+		items += e.AsList().Size() + e.AsMap().Size()
+	}
+	switch {
+	case items > maxLiteralItems:
+		return fmt.Errorf("its lists and maps have more than %d items; split it into several assertions", maxLiteralItems)
+	case growthOf(root) > maxGrowth:
+		return errors.New("its loops are nested too deeply, or use their variables too often; split it into several assertions")
+	}
+	return nil
+}
+
+// growthOf multiplies the uses of the variables of loops that are nested or chained. A loop counts at least twice.
+func growthOf(e ast.NavigableExpr) int {
+	if e.Kind() != ast.ComprehensionKind {
+		growth := 1
+		for _, child := range e.Children() {
+			growth = max(growth, growthOf(child))
+		}
+		return growth
+	}
+
+	variable := e.AsComprehension().IterVar()
+	growth, uses := 1, 0
+	for _, child := range e.Children() {
+		growth = min(growth*growthOf(child), maxGrowth+1)
+		if child.ID() == e.AsComprehension().LoopStep().ID() {
+			uses = len(ast.MatchDescendants(child, func(part ast.NavigableExpr) bool { return part.AsIdent() == variable }))
+		}
+	}
+	return growth * max(uses, 2)
+}
