@@ -29,10 +29,13 @@ func interruptible(ctx context.Context) context.Context {
 	ctx, cancel := context.WithCancel(ctx)
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	if !signal.Ignored(syscall.SIGHUP) { // as under nohup
+		signal.Notify(signals, syscall.SIGHUP)
+	}
 
 	go func() {
 		<-signals
-		signal.Stop(signals)
+		signal.Reset(os.Interrupt, syscall.SIGTERM) // a terminal and its shell may both send SIGHUP
 		cancel()
 	}()
 	return ctx

@@ -3,7 +3,10 @@ package console
 import (
 	"cmp"
 	"context"
+	"os"
+	"os/signal"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
@@ -42,6 +45,13 @@ func DelayExit(ctx context.Context) (done func()) {
 	cleanups := cleanupsOf(ctx)
 	cleanups.RLock()
 	return cleanups.RUnlock
+}
+
+// SurviveClosedPipes makes a write to a closed pipe return an error, instead of ending the process, until done is called.
+func SurviveClosedPipes() (done func()) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGPIPE)
+	return func() { signal.Stop(signals) }
 }
 
 // interruptGrace is how long a run may go on after an interrupt.

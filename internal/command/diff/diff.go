@@ -100,7 +100,8 @@ review, unless --max-shift allows them.`,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if base != nil {
-				defer func() { _ = base.Close() }() // it only reads
+				defer console.SurviveClosedPipes()() // a merge has temporary files
+				defer func() { _ = base.Close() }()  // it only reads
 			}
 			run, err := o.resolveRun(cmd, env, base, args)
 			if err != nil {

@@ -7,12 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
-	"os/signal"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -103,10 +100,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 	}
 	source := reload.New(config)
 	ctx := cmd.Context()
-	// With a handler, a write to a closed pipe returns an error instead of ending the process.
-	brokenPipes := make(chan os.Signal, 1)
-	signal.Notify(brokenPipes, syscall.SIGPIPE)
-	defer signal.Stop(brokenPipes)
+	defer console.SurviveClosedPipes()()
 	// The watch begins before the files are read, so that no change falls in between.
 	if !o.noWatch {
 		if files, err = serve.WatchFiles(source.Watched); err != nil {

@@ -31,6 +31,7 @@ func (t *Tree) openScratch(ctx context.Context) error {
 	gitDir, objects, _ := strings.Cut(paths, "\n")
 	s := &scratch{dir: t.Abs(dir), gitDir: gitDir}
 	t.scratch = s
+	context.AfterFunc(ctx, func() { _ = os.RemoveAll(s.dir) }) // an interrupted process may end before it closes the tree
 	s.objects = t.with("GIT_OBJECT_DIRECTORY=" + filepath.Join(s.dir, "objects"))
 	s.index = s.objects.withIndex(filepath.Join(s.dir, "index"))
 	for _, name := range []string{"objects/info", "objects/pack", "empty"} {
