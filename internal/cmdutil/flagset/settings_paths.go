@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
 )
 
@@ -48,7 +49,7 @@ func outsideFile(ctx context.Context, projectDir, arg string, allowEnvoyConfig b
 	var scope checkout.Scope
 	scope.Add(projectDir)
 	root := scope.Of(path.Join(projectDir, config.ProjectFile))
-	files, _ := input.Find(ctx, []string{arg}, input.Options{}) // the command reports what is missing
+	files, _ := gittree.Find(ctx, []string{arg}, input.Options{}) // the command reports what is missing
 	for _, f := range files {
 		if checkout.Contains(root, scope.Anywhere(f.Name).Path) {
 			continue

@@ -14,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/drift"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 )
 
 // proxy is the one Envoy that a run is about.
@@ -81,7 +81,7 @@ func (set *Set) namedDumps() (dumps []*proxy) {
 	}
 
 	ctx := set.cmd.Context()
-	files, _ := input.Find(ctx, set.paths, set.inputOptions())
+	files, _ := gittree.Find(ctx, set.paths, set.inputOptions())
 	for _, f := range files {
 		if !f.Named {
 			continue

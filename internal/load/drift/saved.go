@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/internal/read/capture"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/plaintext"
 )
@@ -32,7 +33,7 @@ func SavedProxies(ctx context.Context, paths []string, o input.Options) []Source
 	var failed []Source
 	seen := map[string]bool{}
 	for _, path := range paths {
-		found, err := input.Find(ctx, []string{path}, o)
+		found, err := gittree.Find(ctx, []string{path}, o)
 		if err != nil || len(found) == 0 {
 			failed = append(failed, Unreadable(path, cmp.Or(err, errors.New("no saved admin pages found"))))
 		}

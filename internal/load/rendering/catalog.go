@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
@@ -61,7 +62,7 @@ func workTreeFinder() func(file string) string {
 }
 
 func (c *Catalog) filesBelow() (names []string) {
-	files, _ := input.Find(context.Background(), []string{c.dir}, input.Options{Tree: c.tree}) // the rest is still of use
+	files, _ := gittree.Find(context.Background(), []string{c.dir}, input.Options{Tree: c.tree}) // the rest is still of use
 	for _, f := range files {
 		names = append(names, f.Name)
 	}

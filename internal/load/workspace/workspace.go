@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/launcher"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
@@ -229,7 +230,7 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 	options := c.Input
 	options.Include = slices.Concat(options.Include, placeholder.SourceGlobs(), generatorGlobs(), []string{"Kustomization"})
 	options.Exclude = c.exclusionFor(paths)
-	files, err := input.Find(ctx, paths, options)
+	files, err := gittree.Find(ctx, paths, options)
 	files = slices.DeleteFunc(files, func(f *input.File) bool { return c.isRendered(f.Name) })
 	return append(files, external...), err
 }
@@ -256,7 +257,7 @@ func (w *Workspace) isExcluded(name string) bool {
 // FindAll is like Find for one path, but ignores the include and exclude patterns.
 func (w *Workspace) FindAll(ctx context.Context, arg string) ([]*input.File, error) {
 	w.scope.Add(arg)
-	return input.Find(ctx, []string{arg}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
+	return gittree.Find(ctx, []string{arg}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
 }
 
 func (w *Workspace) loader(p Profile) *eds.Loader { return w.loaderFor(p, false) }

@@ -83,7 +83,7 @@ func (e *entry) read(maxBytes int64) ([]byte, error) {
 func (t *Tree) list(ctx context.Context) error {
 	var listing errgroup.Group
 	listing.Go(func() (err error) {
-		t.ignored, err = t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+		t.ignored, err = t.listIgnored(ctx)
 		return err
 	})
 	if err := cmp.Or(t.listCommit(ctx), listing.Wait()); err != nil {
@@ -91,6 +91,10 @@ func (t *Tree) list(ctx context.Context) error {
 	}
 	t.markIgnored()
 	return nil
+}
+
+func (t *Tree) listIgnored(ctx context.Context) (string, error) {
+	return t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
 }
 
 func (t *Tree) markIgnored() {

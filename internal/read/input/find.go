@@ -28,6 +28,9 @@ type Options struct {
 	Exclude  func(path string) bool // tells whether a walk leaves a path out; nil: none
 	MaxBytes int64                  // limit for each file; 0: DefaultMaxBytes
 	Tree     Tree                   // where files and "-" are read; nil: Disk(Stdin)
+
+	// SkipsLink tells whether a walk or a glob that has started in a directory leaves a symbolic link out; nil: none.
+	SkipsLink func(start, link string) bool
 }
 
 // PathError tells which argument could not be used, and why.
@@ -55,6 +58,9 @@ func Find(ctx context.Context, args []string, o Options) ([]*File, error) {
 	if o.Tree == nil {
 		o.Tree = Disk(o.Stdin)
 	}
+	if o.SkipsLink == nil {
+		o.SkipsLink = func(string, string) bool { return false }
+	}
 	for _, glob := range o.Include {
 		if !ValidGlob(glob) {
 			return nil, &PathError{glob, errors.New("not a valid glob")}
@@ -77,6 +83,7 @@ func ValidGlob(glob string) bool { return doublestar.ValidatePattern(glob) }
 
 type finder struct {
 	Options
+	start string // of the current walk
 	files []*File
 	at    map[string]*File // by name
 	errs  []error
@@ -123,7 +130,7 @@ func (f *finder) glob(ctx context.Context, pattern string) error {
 	if !doublestar.ValidatePattern(pattern) {
 		return errors.New("no such file, and not a valid glob")
 	}
-	matches, err := matching(ctx, f.Tree, pattern)
+	matches, err := matching(ctx, f.Options, pattern)
 	if err != nil {
 		return err
 	}
@@ -148,6 +155,7 @@ func (f *finder) glob(ctx context.Context, pattern string) error {
 // walk takes the files in a directory. Links to directories are followed after everything else and only to places not
 // yet seen, which ends loops and keeps the shortest names. A directory that cannot be read does not stop the walk.
 func (f *finder) walk(ctx context.Context, root string) {
+	f.start = root
 	seen := map[string]bool{}
 	var names []string
 	queue := []string{root}
@@ -192,6 +200,7 @@ func (f *finder) walkReal(ctx context.Context, dir, realDir string, seen map[str
 		}
 		switch {
 		case !mode.IsDir() && (!mode.IsRegular() || !f.wanted(name)), f.excluded(name): // the last test can take system calls
+		case isLink && f.SkipsLink(f.start, name):
 		case mode.IsDir() && isLink:
 			links = append(links, name)
 		case mode.IsDir():

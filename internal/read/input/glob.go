@@ -11,9 +11,9 @@ import (
 )
 
 // matching lists the paths that fit a valid glob with slashes, sorted.
-func matching(ctx context.Context, tree Tree, glob string) ([]string, error) {
+func matching(ctx context.Context, o Options, glob string) ([]string, error) {
 	base, pattern := doublestar.SplitPattern(glob)
-	matches, err := doublestar.Glob(loopFree{ctx, tree, base}, pattern, doublestar.WithNoHidden())
+	matches, err := doublestar.Glob(loopFree{ctx, o.Tree, base, o.SkipsLink}, pattern, doublestar.WithNoHidden())
 	for i := range matches {
 		matches[i] = path.Join(base, matches[i])
 	}
@@ -24,9 +24,10 @@ func matching(ctx context.Context, tree Tree, glob string) ([]string, error) {
 // loopFree is a file system in which no directory holds one that is above it, as for `find -L`: two links that loop would
 // give ** 2^40 paths. It is empty once its context has ended.
 type loopFree struct {
-	ctx  context.Context
-	tree Tree
-	base string
+	ctx       context.Context
+	tree      Tree
+	base      string
+	skipsLink func(start, link string) bool
 }
 
 // Open is never called, because matching needs only Stat and ReadDir.
@@ -39,7 +40,11 @@ func (l loopFree) ReadDir(dir string) ([]fs.DirEntry, error) {
 		return nil, err
 	}
 	entries, err := l.tree.ReadDir(path.Join(l.base, dir))
-	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return !e.Type().IsRegular() && l.loops(path.Join(dir, e.Name())) }), err
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
+		name := path.Join(dir, e.Name())
+		isSkipped := e.Type()&fs.ModeSymlink != 0 && l.skipsLink(l.base, path.Join(l.base, name))
+		return isSkipped || !e.Type().IsRegular() && l.loops(name)
+	}), err
 }
 
 // loops reports whether a path ends in a directory that it has been through.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/xds/serve"
 	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/gittree"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -149,7 +150,7 @@ func (s *Source) Watched() serve.Watched {
 
 // Load reads all files and publishes what is valid. After an error nothing has changed.
 func (s *Source) Load(ctx context.Context) (State, error) {
-	files, missing := input.Find(ctx, s.config.Paths, s.config.Workspace.Input)
+	files, missing := gittree.Find(ctx, s.config.Paths, s.config.Workspace.Input)
 	if missing != nil && (!s.started || len(files) == 0) {
 		return State{}, missing
 	}
