@@ -117,12 +117,21 @@ func (o *renderingOptions) checkConsent(settings *config.File, selected []config
 
 // settingsIn returns those of a git revision, or nil if it has none.
 func (o *renderingOptions) settingsIn(name string) (*config.File, error) {
-	tree, err := gittree.Open(o.cmd.Context(), name, input.Disk(nil))
+	tree, err := OpenRevision(o.cmd.Context(), name, input.Disk(nil))
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = tree.Close() }() // it only reads
 	return revision.Project(o.cmd.Context(), tree, name, func() config.Known { return ProjectSettings(o.cmd.Root()) })
+}
+
+// OpenRevision is gittree.Open with the exit code of its error.
+func OpenRevision(ctx context.Context, name string, disk input.Tree) (*gittree.Tree, error) {
+	tree, err := gittree.Open(ctx, name, disk)
+	if errors.As(err, new(gittree.RedirectedError)) {
+		return nil, exit.UsageError(err)
+	}
+	return tree, err
 }
 
 // pathTo returns the way from the working directory to the one with the settings, or "" if that is the same.

@@ -82,7 +82,7 @@ func lentClusters(sides *revision.Sides) string {
 // openRevision opens --base. The project's settings then come from that revision, so that a change cannot approve itself or
 // exclude its own files.
 func (o *diffOptions) openRevision(cmd *cobra.Command, env *console.Process) (*gittree.Tree, error) {
-	base, err := gittree.Open(cmd.Context(), o.base, input.Disk(env.Stdin))
+	base, err := fileflags.OpenRevision(cmd.Context(), o.base, input.Disk(env.Stdin))
 	if err != nil {
 		return nil, fmt.Errorf("--base: %w", err)
 	}

@@ -22,8 +22,11 @@ import (
 
 // Project reads the project file that applies to the working directory in a revision. It returns nil if there is none.
 func Project(ctx context.Context, base input.Tree, baseName string, known func() config.Known) (*config.File, error) {
-	name, found := findProjectFile(base)
-	if !found {
+	name, err := findProjectFile(ctx, base)
+	if err != nil {
+		return nil, fmt.Errorf("%s in %s: %w", name, baseName, err)
+	}
+	if name == "" {
 		return nil, nil
 	}
 
@@ -40,16 +43,22 @@ func Project(ctx context.Context, base input.Tree, baseName string, known func()
 	return file, nil
 }
 
-func findProjectFile(tree input.Tree) (string, bool) {
+// findProjectFile returns "" if there is none.
+func findProjectFile(ctx context.Context, tree input.Tree) (string, error) {
 	for dir := "."; ; dir = path.Join(dir, "..") {
 		for _, base := range config.ProjectFiles() {
 			name := path.Join(dir, base)
+			if revision, isRevision := tree.(*gittree.Tree); isRevision {
+				if err := revision.CheckOwn(ctx, name); err != nil {
+					return name, err
+				}
+			}
 			if info, err := tree.Stat(name); err == nil && info.Mode().IsRegular() {
-				return name, true
+				return name, nil
 			}
 		}
 		if abs := workspace.AbsPath(dir); abs == filepath.Dir(abs) {
-			return "", false
+			return "", nil
 		}
 	}
 }

@@ -22,11 +22,12 @@ type runner struct {
 	settings [][2]string // keys and values
 }
 
-// quietSettings keep git from starting the programs of a stranger's checkout, and from writing to the repository.
+// quietSettings keep git from starting the programs of a stranger's checkout, from taking its files for a repository, and from
+// writing to the real one.
 func quietSettings() []string {
 	return []string{
 		"-c", "core.fsmonitor=false", "-c", "core.hooksPath=" + os.DevNull, "-c", "core.splitIndex=false", "-c", "core.safecrlf=false",
-		"-c", "maintenance.auto=false", "-c", "gc.auto=0",
+		"-c", "maintenance.auto=false", "-c", "gc.auto=0", "-c", "safe.bareRepository=explicit",
 	}
 }
 

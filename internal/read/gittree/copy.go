@@ -56,7 +56,12 @@ func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, 
 	if _, err := index.feed(ctx, records(append(omitted, t.notInGit...)), "update-index", "--force-remove", "-z", "--stdin"); err != nil {
 		return nil, err
 	}
-	_, err = index.git(ctx, "checkout-index", "--all", "--prefix="+dir+"/")
+	gitDir, err := t.git(ctx, "rev-parse", "--absolute-git-dir")
+	if err != nil {
+		return nil, err
+	}
+	index.root = dir // in the checkout, its attributes would choose the filters and encodings of the revision's files
+	_, err = index.with("GIT_DIR="+gitDir, "GIT_WORK_TREE="+dir).git(ctx, "checkout-index", "--all")
 	if exitCode(err) == 1 { // it has written all other files
 		missing = t.missingIn(dir)
 	}

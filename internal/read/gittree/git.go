@@ -28,6 +28,9 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 	}
 
 	t.root = t.cwd
+	if tops := workTreesAround(t.cwd); len(tops) > 0 { // on its way there, git could meet committed files that look like a repository
+		t.root = tops[0]
+	}
 	top, err := t.git(ctx, "rev-parse", "--show-toplevel")
 	if errors.Is(err, exec.ErrNotFound) {
 		return nil, hint.With(errors.New("git is not installed or not in PATH"), "install git, or give two paths to compare")
@@ -58,6 +61,10 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 		return nil, err
 	}
 	t.cwd = t.spell(t.cwd)
+	if err := t.checkWorkingDirectory(ctx, revision); err != nil {
+		_ = t.Close() // it has only read
+		return nil, err
+	}
 	return t, nil
 }
 
@@ -88,7 +95,7 @@ func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 	})
 	args := []string{"diff-index", "-z", renames, "--ignore-submodules=dirty", t.id, "--"}
 	if t.after != nil {
-		args = []string{"diff-tree", "-z", renames, "-r", t.id, t.after.id, "--"}
+		args = []string{"diff-tree", "-z", renames, "--ignore-submodules=dirty", "-r", t.id, t.after.id, "--"}
 	}
 	out, err := t.git(ctx, args...)
 	if err := cmp.Or(err, listing.Wait()); err != nil {

@@ -141,12 +141,12 @@ func TestConflictsOfMovedFiles(t *testing.T) {
 }
 
 func TestAFileInThePlaceOfADirectory(t *testing.T) {
-	fork(t, map[string]string{"docs/a": "a"}, map[string]string{"web/eds": "b"}, map[string]string{"web": "c"})
+	fork(t, map[string]string{"docs/a": "a"}, map[string]string{"web/eds": "b"}, map[string]string{"web": "c", "manual/b": "d"})
 	must(t, os.RemoveAll("docs"))
-	must(t, os.Symlink(".", "docs"))
+	must(t, os.Symlink("manual", "docs"))
 
 	merge := mergeIntoMain(t)
-	checkContent(t, merge.After, map[string]string{"docs/web": "c"})
+	checkContent(t, merge.After, map[string]string{"web": "c", "docs/b": "d"})
 	if !slices.Equal(merge.Conflicts, []string{merge.After.Abs("web")}) {
 		t.Errorf("got the conflicts %q, want one for web", merge.Conflicts)
 	}
