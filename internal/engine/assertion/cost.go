@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"regexp/syntax"
 
+	"cel.dev/cel-go/cel"
+	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/overloads"
 	"cel.dev/cel-go/common/types"
@@ -21,6 +23,7 @@ const (
 	selectorCost    = 50      // of parsing one, and preparing the endpoints for it
 	patternByteCost = 100     // one class of characters can take long to parse
 	instructionCost = 10      // of compiling a pattern
+	timeZoneCost    = 500     // which is read from disk
 	maxStringLength = 100_000 // which is also CEL's limit for the text of an expression
 )
 
@@ -29,6 +32,27 @@ func (e *evaluator) spend(cost int) {
 	if e.run.Spend(uint64(cost)) != nil {
 		panic(interpreter.EvalCancelledError{Cause: interpreter.CostLimitExceeded, Message: ErrTooCostly.Error()})
 	}
+}
+
+// spendOnLoops makes each turn of a loop pay for the parts of its body. CEL counts nothing for constants, && and ||.
+func (e *evaluator) spendOnLoops(a *Assertion) cel.ProgramOption {
+	parts := map[int64]int{} // by the id of the loop's condition
+	for _, loop := range ast.MatchDescendants(ast.NavigateAST(a.ast.NativeRep()), ast.KindMatcher(ast.ComprehensionKind)) {
+		body := ast.NavigateExpr(a.ast.NativeRep(), loop.AsComprehension().LoopStep())
+		parts[loop.AsComprehension().LoopCondition().ID()] = len(ast.MatchDescendants(body, ast.AllMatcher()))
+	}
+
+	return cel.CustomDecoratorV2(func(step interpreter.InterpretableV2) (interpreter.InterpretableV2, error) {
+		cost, isCondition := parts[step.ID()]
+		if !isCondition {
+			return step, nil
+		}
+		pay := func(args ...ref.Val) ref.Val {
+			e.spend(cost)
+			return args[0]
+		}
+		return interpreter.NewCall(step.ID(), "", "", []interpreter.InterpretableV2{step}, pay), nil
+	})
 }
 
 // spendOnOperands pays for a comparison before it is made.
@@ -74,6 +98,9 @@ func (*evaluator) CallCost(function, _ string, args []ref.Val, result ref.Val) *
 	cost := 1
 	for _, arg := range args {
 		cost += lengthOf(arg) / bytesPerCost
+	}
+	if len(args) == 2 && args[0].Type() == types.TimestampType && args[1].Type() == types.StringType {
+		cost += timeZoneCost
 	}
 	_, isAccumulator := result.(traits.MutableLister)
 	if list, isList := result.(traits.Lister); isList && function == operators.Add && !isAccumulator {

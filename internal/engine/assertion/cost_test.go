@@ -32,7 +32,7 @@ func TestStandingAssertionsThatGrowAreRefused(t *testing.T) {
 func TestCostOfStandingAssertions(t *testing.T) {
 	t.Parallel()
 	shared := "[endpoints]" + strings.Repeat(".map(x, "+zeros(100)+".map(y, x))", 4)
-	result := simulateZones(t, nil, zoneOf("a", "192.0.2.1", 1, 200))
+	result := simulateZones(t, nil, zoneOf("a", "192.0.2.1", 1, 100))
 	for name, c := range map[string]struct {
 		text string
 		want error
@@ -42,6 +42,9 @@ func TestCostOfStandingAssertions(t *testing.T) {
 		"a long pattern": {inLoops("!endpoints[0].address.matches('x{1000}y{1000}')"), ErrTooCostly},
 		"new patterns":   {"endpoints.all(e, !'a'.matches(e.address + '" + strings.Repeat("x{1000}", 20) + "'))", ErrTooCostly},
 		"selectors":      {inLoops("count('all') + healthy('all') + count('zone=a') > 0"), ErrTooCostly},
+		"constants":      {inLoops(strings.Repeat("false || ", 100) + "true"), ErrTooCostly},
+		"literals":       {inLoops("size(" + zeros(200) + ") > 0"), ErrTooCostly},
+		"time zones":     {inLoops("timestamp(0).getHours('UTC') == 0"), ErrTooCostly},
 		"long strings":   {"size(['" + strings.Repeat("x", 1000) + "']" + strings.Repeat(".map(x, x + x)", 8) + ") > 0", ErrTooCostly},
 
 		"sound patterns": {`endpoints.all(e, e.address.matches('^192\\.0\\.2\\.') && !matches(e.address, ':0$'))`, nil},

@@ -140,7 +140,7 @@ func (e *evaluator) programOf(a *Assertion) (_ cel.Program, err error) {
 	}
 	if e.programs[a] == nil {
 		answersTo := func(address, name string) bool { return e.in.answersTo(address, name) }
-		e.programs[a], err = e.env.Program(a.ast, a.analysis.Operators(answersTo, e.spendOnOperands), cel.CustomDecoratorV2(e.replaceMatches),
+		e.programs[a], err = e.env.Program(a.ast, a.analysis.Operators(answersTo, e.spendOnOperands), cel.CustomDecoratorV2(e.replaceMatches), e.spendOnLoops(a),
 			cel.EvalOptions(cel.OptTrackState), cel.CostTracking(e), cel.CostLimit(MaxCost))
 	}
 	return e.programs[a], err
