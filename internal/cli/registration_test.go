@@ -29,8 +29,10 @@ func TestNoCommandRegistersAVM(t *testing.T) {
 		"simulate SERVER BOOTSTRAP":              exit.OK,
 		"diff SERVER SERVER BOOTSTRAP":           exit.OK,
 		"why SERVER BOOTSTRAP":                   exit.OK,
-		"status DUMP --against SERVER":           exit.Findings,
-		"why DUMP SERVER":                        exit.Findings,
+
+		// The dump does not name the server, so an unknown key needs a value.
+		"status DUMP --against SERVER --node-metadata=workload_entry=vm-entry": exit.Findings,
+		"why DUMP SERVER --node-metadata=workload_entry=vm-entry":              exit.Findings,
 
 		"fetch SERVER BOOTSTRAP --node-metadata=Auto_Register_Group=vm-group": exit.OK,
 	} {
