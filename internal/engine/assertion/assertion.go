@@ -131,7 +131,11 @@ func (a *Assertion) outcomeOf(value ref.Val, details *cel.EvalDetails, err error
 }
 
 func (s *Scope) functions(a *Assertion, r *simulate.Result) selectorFunctions {
-	return func(name string, selection selector.Selector) (float64, error) {
+	return func(name, text string) (float64, error) {
+		selection, err := selector.Parse(text)
+		if err != nil {
+			return 0, err
+		}
 		if name == expression.ShareFunction {
 			return s.share(r, selection)
 		}

@@ -20,7 +20,7 @@ import (
 const (
 	bytesPerCost    = 10
 	itemCost        = 3       // of a list or map
-	selectorCost    = 50      // of parsing one, and preparing the endpoints for it
+	selectorCost    = 50      // of parsing one term
 	patternByteCost = 100     // one class of characters can take long to parse
 	instructionCost = 10      // of compiling a pattern
 	timeZoneCost    = 500     // which is read from disk

@@ -21,6 +21,7 @@ func TestStandingAssertionsThatGrowAreRefused(t *testing.T) {
 		"doubled types":   "size([1]" + strings.Repeat(".map(x, {x: x})", 30) + ") > 0",
 		"doubled strings": "size(['a']" + strings.Repeat(".map(x, x + x)", 30) + ") > 0",
 		"deep loops":      strings.Repeat("[1, 2].all(x, ", 10) + "true" + strings.Repeat(")", 10),
+		"a long selector": "count('all" + strings.Repeat(",all", 3000) + "') > 0",
 		"a long list":     "1 in " + zeros(1001),
 	} {
 		if err := CheckStanding(text); err == nil || !strings.Contains(err.Error(), "too large") {
@@ -41,15 +42,16 @@ func TestCostOfStandingAssertions(t *testing.T) {
 		"maps":           {shared + ".all(v, {1: v} in [{1: v}])", ErrTooCostly},
 		"a long pattern": {inLoops("!endpoints[0].address.matches('x{1000}y{1000}')"), ErrTooCostly},
 		"new patterns":   {"endpoints.all(e, !'a'.matches(e.address + '" + strings.Repeat("x{1000}", 20) + "'))", ErrTooCostly},
-		"selectors":      {inLoops("count('all') + healthy('all') + count('zone=a') > 0"), ErrTooCostly},
+		"selectors":      {"endpoints.all(a, endpoints.all(b, count(a.address + ',' + b.address) > 0))", ErrTooCostly},
 		"constants":      {inLoops(strings.Repeat("false || ", 100) + "true"), ErrTooCostly},
 		"literals":       {inLoops("size(" + zeros(200) + ") > 0"), ErrTooCostly},
 		"time zones":     {inLoops("timestamp(0).getHours('UTC') == 0"), ErrTooCostly},
 		"long strings":   {"size(['" + strings.Repeat("x", 1000) + "']" + strings.Repeat(".map(x, x + x)", 8) + ") > 0", ErrTooCostly},
 
-		"sound patterns": {`endpoints.all(e, e.address.matches('^192\\.0\\.2\\.') && !matches(e.address, ':0$'))`, nil},
-		"sound loops":    {"endpoints.all(e, size(endpoints.filter(o, o.address == e.address)) == 1)", nil},
-		"sound nesting":  {"priorities.all(p, p.localities.all(l, endpoints.filter(e, e.share > 0).map(e, e.share).all(s, s <= l.share)))", nil},
+		"a repeated selector": {inLoops("count('all') == 100 && healthy('zone=b') == 0"), nil},
+		"sound patterns":      {`endpoints.all(e, e.address.matches('^192\\.0\\.2\\.') && !matches(e.address, ':0$'))`, nil},
+		"sound loops":         {"endpoints.all(e, size(endpoints.filter(o, o.address == e.address)) == 1)", nil},
+		"sound nesting":       {"priorities.all(p, p.localities.all(l, endpoints.filter(e, e.share > 0).map(e, e.share).all(s, s <= l.share)))", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if err := CheckStanding(c.text); err != nil {

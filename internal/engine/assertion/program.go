@@ -11,11 +11,10 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/engine/expression"
-	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // selectorFunctions computes share, count or healthy.
-type selectorFunctions func(name string, selection selector.Selector) (float64, error)
+type selectorFunctions func(name, selection string) (float64, error)
 
 func (compute selectorFunctions) declare(name string) cel.EnvOption {
 	binding := cel.UnaryBinding(func(arg ref.Val) ref.Val {
@@ -23,12 +22,7 @@ func (compute selectorFunctions) declare(name string) cel.EnvOption {
 		if !ok {
 			return types.MaybeNoSuchOverloadErr(arg)
 		}
-		selection, err := selector.Parse(text)
-		if err != nil {
-			return types.WrapErr(err)
-		}
-
-		value, err := compute(name, selection)
+		value, err := compute(name, text)
 		if err != nil {
 			return types.WrapErr(err)
 		}

@@ -11,8 +11,9 @@ import (
 // [1].map(x, [x, x]).map(x, [x, x]) doubles them, even while they are checked.
 
 const (
-	maxLiteralItems = 1000 // in all lists and maps of an assertion
-	maxGrowth       = 1000 // see growthOf
+	maxLiteralItems = 1000   // in all lists and maps of an assertion
+	maxLiteralBytes = 10_000 // of one string
+	maxGrowth       = 1000   // see growthOf
 )
 
 // checkSize leaves syntax errors to the compiler.
@@ -27,13 +28,16 @@ func checkSize(text string) error {
 	}
 
 	root := ast.NavigateAST(parsed.NativeRep())
-	items := 0
+	items, longest := 0, 0
 	for _, e := range ast.MatchDescendants(root, ast.AllMatcher()) {
 		items += e.AsList().Size() + e.AsMap().Size()
+		longest = max(longest, lengthOf(e.AsLiteral()))
 	}
 	switch {
 	case items > maxLiteralItems:
 		return fmt.Errorf("its lists and maps have more than %d items; split it into several assertions", maxLiteralItems)
+	case longest > maxLiteralBytes:
+		return fmt.Errorf("one of its strings has more than %d bytes", maxLiteralBytes)
 	case growthOf(root) > maxGrowth:
 		return errors.New("its loops are nested too deeply, or use their variables too often; split it into several assertions")
 	}

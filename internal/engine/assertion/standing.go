@@ -146,26 +146,43 @@ func (e *evaluator) programOf(a *Assertion) (_ cel.Program, err error) {
 	return e.programs[a], err
 }
 
-func (e *evaluator) compute(function string, selection selector.Selector) (float64, error) {
-	r := e.in.result
-	e.spend(len(selector.Members(selection)) * (selectorCost + len(r.Endpoints)/endpointsPerCost))
-	if function == expression.ShareFunction {
-		share, _ := r.Share(selection) // the error says that there is no such endpoint
-		return share, nil
+// selectorCall is a call of share, count or healthy.
+type selectorCall struct{ function, selector string }
+
+func (e *evaluator) compute(function, text string) (float64, error) {
+	call, r := selectorCall{function, text}, e.in.result
+	if value, isKnown := e.in.values[call]; isKnown {
+		return value, nil
 	}
-	return countFor(function, r, selection), nil
+
+	terms := strings.Count(text, ",") + 1 // parsing compares each with the others
+	e.spend(terms * (selectorCost + terms + len(r.Endpoints)/endpointsPerCost))
+	selection, err := selector.Parse(text)
+	if err != nil {
+		return 0, err
+	}
+
+	if function == expression.ShareFunction {
+		e.in.values[call], _ = r.Share(selection) // the error says that there is no such endpoint
+	} else {
+		e.in.values[call] = countFor(function, r, selection)
+	}
+	return e.in.values[call], nil
 }
 
 // Input is a result as the assertions see it. It is not safe for concurrent use.
 type Input struct {
 	result    *simulate.Result
 	answersTo expression.NameTest
+	values    map[selectorCall]float64
 	fields    map[string]any
 	err       error
 }
 
 // NewInput returns the input for a result.
-func NewInput(r *simulate.Result) *Input { return &Input{result: r, answersTo: nameTestOf(r)} }
+func NewInput(r *simulate.Result) *Input {
+	return &Input{result: r, answersTo: nameTestOf(r), values: map[selectorCall]float64{}}
+}
 
 // ResolveName is for CEL. The fields are converted only now, because most assertions only call functions.
 func (in *Input) ResolveName(name string) (any, bool) {
