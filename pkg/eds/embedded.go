@@ -1,12 +1,14 @@
 package eds
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/read/skim"
 )
 
 // lastAppliedKey is the annotation in which kubectl keeps a copy of an object, possibly an outdated one.
@@ -19,7 +21,7 @@ func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 		return
 	}
 	text := n.Text()
-	isMarked := hasEnvoyMark([]byte(text)) || isOutput(r.name) && hasConfigMark([]byte(text))
+	isMarked := hasEnvoyMark([]byte(text)) || r.isDeployedText(folder) && hasConfigMark([]byte(text))
 	if !isMarked || !strings.Contains(text, "\n") && !isConfigLine(text) {
 		return
 	}
@@ -30,7 +32,7 @@ func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 func (r *reader) readKey(folder document.Node, key string, n document.Node) {
 	inner := r.inside(key, n)
 	inner.readEmbedded()
-	if r.opts.Keys != nil || isOutput(r.name) { // all keys are known, so one that nothing refers to is served
+	if r.isDeployedText(folder) { // one that nothing refers to is served
 		inner.findConfigs()
 	}
 	for _, res := range inner.file.Resources {
@@ -44,9 +46,33 @@ func (r *reader) readKey(folder document.Node, key string, n document.Node) {
 	r.file.Embedded = append(append(r.file.Embedded, inner.file.Docs...), inner.file.Embedded...)
 }
 
-// hasConfigMark reports whether a text names the type of a listener or a route configuration.
+// mayHoldKeys reports whether a node is a ConfigMap or Secret, or a list that may have some.
+func mayHoldKeys(n document.Node) bool {
+	return slices.Contains([]string{"ConfigMap", "Secret", ""}, strings.TrimSuffix(envoyjson.TextOf(n, "kind"), "List")) && envoyjson.Has(n, "apiVersion")
+}
+
+// noteKeys remembers where the keys of a ConfigMap or Secret are.
+func (r *reader) noteKeys(n document.Node) {
+	if kind := envoyjson.TextOf(n, "kind"); kind != "ConfigMap" && kind != "Secret" {
+		return
+	}
+
+	if r.keyFolders == nil {
+		r.keyFolders = map[document.Node]bool{}
+	}
+	for _, section := range []string{"data", "stringData", "binaryData"} {
+		r.keyFolders[k8s.Child(n, section)] = true
+	}
+}
+
+// isDeployedText reports whether the strings in a folder reach a pod as they are. Those in Helm's values, for example, may be parts.
+func (r *reader) isDeployedText(folder document.Node) bool {
+	return r.keyFolders[folder] || r.opts.Keys != nil || isOutput(r.name)
+}
+
+// hasConfigMark reports whether a text has the type or a main field of a listener or a route configuration.
 func hasConfigMark(text []byte) bool {
-	return bytes.Contains(text, []byte(listenerMessage)) || bytes.Contains(text, []byte(routeConfigMessage))
+	return skim.ContainsAny(text, listenerMessage, routeConfigMessage, "virtual_hosts", "virtualHosts", "filter_chains", "filterChains")
 }
 
 // inside is a reader of the text under a key.

@@ -68,7 +68,12 @@ func (r *reader) followFiles() {
 	}
 	// A key that was read in the context of its bootstrap is not checked again on its own.
 	r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return f.keys[res.host] })
-	r.file.Configs = slices.DeleteFunc(r.file.Configs, func(c *Config) bool { return f.keys[c.Entry.host] && c.Entry.Shape != ShapeBootstrap })
+	r.file.Configs = slices.DeleteFunc(r.file.Configs, f.hasReadAgain)
+}
+
+// hasReadAgain reports whether a listener or route configuration stands in a key that a reference has led to.
+func (f *follower) hasReadAgain(c *Config) bool {
+	return f.keys[c.Entry.host] && c.Entry.Shape != ShapeBootstrap
 }
 
 type follower struct {

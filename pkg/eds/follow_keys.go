@@ -64,7 +64,7 @@ func (m *manifest) onlyFolder(test func(k8s.Key) bool) (folder, bool) {
 	if i < 0 || slices.ContainsFunc(m.shared[i+1:], test) {
 		return folder{}, false
 	}
-	return folder{m, k8s.Child(m.shared[i].Object.Node, "data")}, true
+	return folder{m, m.shared[i].Data}, true
 }
 
 // offeredKeys returns the keys in other manifests that an error of Options.ReadFile offers in place of a file.

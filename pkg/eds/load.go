@@ -170,8 +170,9 @@ type reader struct {
 
 	marks *[]placeholder.Mark // see placeholders; nil until then
 
-	specNames map[document.Node]string // the name of each Kubernetes object, by its spec
-	statuses  []*document.Document     // see clientStatus
+	specNames  map[document.Node]string // the name of each Kubernetes object, by its spec
+	keyFolders map[document.Node]bool   // the data of ConfigMaps and Secrets
+	statuses   []*document.Document     // see clientStatus
 
 	textResources []*textpb.Node // what its resources are
 	streamed      bool           // the response was saved from a gRPC stream

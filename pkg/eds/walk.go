@@ -278,7 +278,7 @@ func (r *reader) shape(n document.Node, shape Shape) {
 	case ShapeCluster:
 		r.cluster(n, r.clusterPlace(ShapeCluster, 0))
 	default:
-		if r.isMarked() || isCiliumConfig(n) || isOutput(r.name) {
+		if r.isMarked() || isCiliumConfig(n) || mayHoldKeys(n) || isOutput(r.name) {
 			r.search(n, 0)
 		}
 	}
@@ -303,6 +303,7 @@ func (r *reader) search(n document.Node, depth int) {
 			return
 		}
 		r.noteObject(n)
+		r.noteKeys(n)
 		for k := n.First(); k.IsValid(); k = k.Next().Next() {
 			key, _ := envoyjson.KeyText(k)
 			if v := k.Next().Target(); v.Kind() == document.Scalar {

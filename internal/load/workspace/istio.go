@@ -40,7 +40,7 @@ type Sidecar struct {
 
 // mayEmbedEnvoy reports whether a manifest has to be searched for Envoy's configuration, which may also be encoded in a Secret.
 func mayEmbedEnvoy(data []byte) bool {
-	words := []string{"_resources", "cResources", "/envoy.", "luster_name", "lusterName", "_assignment", "Assignment", "eds_c", "edsC", "kind: Secret", `"Secret"`}
+	words := []string{"_resources", "cResources", "/envoy.", "luster_name", "lusterName", "_assignment", "Assignment", "eds_c", "edsC", "virtual_hosts", "virtualHosts", "filter_chains", "filterChains", "kind: Secret", `"Secret"`}
 	return slices.ContainsFunc(words, func(word string) bool { return bytes.Contains(data, []byte(word)) })
 }
 

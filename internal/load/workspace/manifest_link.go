@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -93,10 +94,20 @@ func (f *File) giveUpKeys(m *eds.File, referrer *File) {
 
 	f.whole = cmp.Or(f.whole, f.File)
 	f.File = new(*f.File)
-	if f.Skipped { // listeners and routes in a key are recognized only through a reference
+	if f.Skipped { // it has no assignment or cluster
 		f.Skipped, f.Docs, f.Data = false, m.Docs, m.Docs[0].Source()
 	}
 
+	isReached := grouping.Set(referrer.Configs, func(c *eds.Config) string { return c.Entry.File })
+	f.Configs = slices.DeleteFunc(slices.Clone(f.Configs), func(c *eds.Config) bool {
+		switch {
+		case c.Entry.Bootstrap != nil:
+			return false
+		case c.Entry.File != f.Name: // the routes of its listeners
+			return isReached[c.Entry.File]
+		}
+		return isLoaded[k8s.KeyAt(keys, positionOf(c.Entry))]
+	})
 	f.Resources = slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool {
 		origin := cmp.Or(r.NamedBy, r)
 		if !origin.Embedded {

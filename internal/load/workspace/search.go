@@ -48,6 +48,7 @@ type search struct {
 type text struct {
 	name   string
 	source []byte
+	plain  []byte // with the data of its Secrets decoded
 	filled []byte // with Config.Variables
 
 	isEDSFile, mayReference, mayRoute bool
@@ -100,16 +101,20 @@ func (s *search) readText(name string) *text {
 		return nil
 	}
 
-	t := &text{name: name, source: data, filled: data, isEDSFile: holdsOnlyAssignments(data)}
-	isBinary := !isText(name, data)
-	if !isBinary && !skim.MayHaveResources(data) || s.isLeftOut(name) {
+	plain, isBinary := data, !isText(name, data)
+	if !isBinary {
+		plain = placeholder.Replace(decodeData(data)).Text
+	}
+
+	t := &text{name: name, source: data, plain: plain, filled: plain, isEDSFile: holdsOnlyAssignments(data)}
+	if !isBinary && !skim.MayHaveResources(plain) || s.isLeftOut(name) {
 		return nil
 	}
 	if s.config.Variables != nil {
 		t.filled = s.substitute(name, data, false).Text
 	}
 	if !t.isEDSFile {
-		t.mayReference, t.mayRoute = skim.MayReference(name, data), isBinary || skim.MayRoute(data)
+		t.mayReference, t.mayRoute = skim.MayReference(name, plain), isBinary || skim.MayRoute(plain)
 	}
 	return t
 }
@@ -180,7 +185,7 @@ func (s *search) takeWanted() (wanted []*text) {
 		parallel.For(len(s.unread), 0, func(i int) {
 			t := s.unread[i]
 			isPartner := isFirst && (t.mayRoute && s.topics.NeedsRouting || s.topics.MayBeIn(t.filled))
-			isWanted[i] = isPartner || t.mayReference && (skim.ContainsAny(t.source, words...) || s.mentionsKeyOf(byDirectory, t))
+			isWanted[i] = isPartner || t.mayReference && (skim.ContainsAny(t.plain, words...) || s.mentionsKeyOf(byDirectory, t))
 		})
 
 		all := s.unread
@@ -225,7 +230,7 @@ func (s *search) decode(texts []*text) {
 
 	turnOf := func(t *text) int {
 		switch {
-		case t.mayReference && skim.ContainsAny(t.source, "_resources", "cResources"):
+		case t.mayReference && skim.ContainsAny(t.plain, "_resources", "cResources"):
 			return 0
 		case t.mayReference:
 			return 1
@@ -292,7 +297,7 @@ func (s *search) mentionsKeyOf(byDirectory map[string][]string, t *text) bool {
 	}
 	isMentionedIn := func(w *Workspace, file string) bool {
 		return slices.ContainsFunc(w.offeredKeys(file), func(k k8s.StoredKey) bool {
-			return bytes.Contains(t.source, []byte(k.Name)) && w.mayMean(t.name, k)
+			return bytes.Contains(t.plain, []byte(k.Name)) && w.mayMean(t.name, k)
 		})
 	}
 	return slices.ContainsFunc(byDirectory[s.scope.Abs(path.Dir(t.name))], func(file string) bool {

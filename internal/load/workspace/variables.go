@@ -27,9 +27,7 @@ type substitution struct {
 func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeholder.Filled {
 	var replacements []placeholder.Replacement
 	if isText(name, text) {
-		text, replacements = k8s.DecodeData(text, func(content []byte) bool {
-			return skim.MentionsEnvoy(content) || bytes.Contains(content, []byte("cluster_name"))
-		})
+		text, replacements = decodeData(text)
 
 		// Without variables, only the defaults of a shell fill in anything.
 		usesDefaults := isSource || w.config.Variables != nil
@@ -48,6 +46,13 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 		w.substitutions.Delete(name)
 	}
 	return filled
+}
+
+// decodeData is k8s.DecodeData for the keys with Envoy's configuration.
+func decodeData(text []byte) (hidden []byte, decoded []placeholder.Replacement) {
+	return k8s.DecodeData(text, func(content []byte) bool {
+		return skim.MentionsEnvoy(content) || bytes.Contains(content, []byte("cluster_name"))
+	})
 }
 
 // unsetVariables returns the variables of some marks that Config.Variables lacks.

@@ -33,14 +33,28 @@ type Key struct {
 	Object Object
 	Name   string
 	Value  document.Node
+	Data   document.Node // the mapping around it
 }
 
 // Keys returns the keys of all ConfigMaps and Secrets.
 func Keys(docs ...*document.Document) (keys []Key) {
 	for _, o := range Objects(docs...) {
-		for _, f := range slices.Concat(Fields(Child(o.Node, "data")), Fields(Child(o.Node, "stringData"))) {
-			if o.Is("", "ConfigMap", "Secret") && f.Value.Kind() == document.Scalar {
-				keys = append(keys, Key{o, f.Key.Text(), f.Value})
+		if o.Is("", "ConfigMap", "Secret") {
+			keys = append(keys, o.keys()...)
+		}
+	}
+	return keys
+}
+
+// keys returns them in the order of their text.
+func (o Object) keys() (keys []Key) {
+	for _, section := range Fields(o.Node) {
+		if name := section.Key.Text(); name != "data" && name != "stringData" {
+			continue
+		}
+		for _, f := range Fields(section.Value) {
+			if f.Value.Kind() == document.Scalar {
+				keys = append(keys, Key{o, f.Key.Text(), f.Value, section.Value})
 			}
 		}
 	}
@@ -51,19 +65,15 @@ var bootstrapSection = lazy.Regexp(`(?m)^[^#\n]*(static|dynamic)(_r|R)esources`)
 
 // SharedKeys returns the keys that a path in another object can mean. An object with a bootstrap keeps its keys to that proxy.
 func SharedKeys(docs ...*document.Document) (keys []Key) {
-	isBootstrap := func(f Field) bool {
-		text := f.Value.TextBytes()
+	isBootstrap := func(k Key) bool {
+		text := k.Value.TextBytes()
 		mayHaveSection := bytes.Contains(text, []byte("ic_resources")) || bytes.Contains(text, []byte("icResources"))
 		return mayHaveSection && bootstrapSection().Match(text)
 	}
 
 	for _, o := range Objects(docs...) {
-		files := slices.DeleteFunc(Fields(Child(o.Node, "data")), func(f Field) bool { return f.Value.Kind() != document.Scalar })
-		if slices.ContainsFunc(files, isBootstrap) {
-			continue
-		}
-		for _, f := range files {
-			keys = append(keys, Key{o, f.Key.Text(), f.Value})
+		if own := o.keys(); !slices.ContainsFunc(own, isBootstrap) {
+			keys = append(keys, own...)
 		}
 	}
 	return keys

@@ -31,14 +31,24 @@ func TestReadKeysAreNoReferencedFiles(t *testing.T) {
 		"rds.yaml": response("route.v3.RouteConfiguration",
 			`{name: main, virtual_hosts: [{name: old, domains: ["*"], routes: [{match: {prefix: /}, direct_response: {status: 200}}]}]}`),
 	}
-	text := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: envoy}\ndata:\n"
-	for key, value := range keys {
-		text += "  " + key + ": |\n    " + strings.ReplaceAll(value, "\n", "\n    ") + "\n"
-	}
-	before := fileSet{"map.yaml": text}
-	report := compareFiles(t, before, before.edited(": old", ": new"))
-	checkVerdict(t, "new names", report, "pass")
-	if len(report.Other) != 2 {
-		t.Errorf("got %d changes without an effect, want one in each key", len(report.Other))
+	for _, objects := range []map[string][]string{
+		{"all": {"envoy.yaml", "lds.yaml", "rds.yaml"}},
+		{"proxy": {"envoy.yaml"}, "xds": {"lds.yaml", "rds.yaml"}},
+		{"proxy": {"envoy.yaml"}, "listeners": {"lds.yaml"}, "routes": {"rds.yaml"}},
+	} {
+		before := fileSet{}
+		for name, own := range objects {
+			text := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + name + "}\ndata:\n"
+			for _, key := range own {
+				text += "  " + key + ": |\n    " + strings.ReplaceAll(keys[key], "\n", "\n    ") + "\n"
+			}
+			before[name+".yaml"] = text
+		}
+
+		report := compareFiles(t, before, before.edited(": old", ": new"))
+		checkVerdict(t, "new names", report, "pass")
+		if len(report.Other) != 2 {
+			t.Errorf("%v: got %d changes without an effect, want one in each key", objects, len(report.Other))
+		}
 	}
 }
