@@ -76,9 +76,10 @@ type bundle struct {
 	kustomization *kustomize.Kustomization // nil for a chart
 	files         map[string]kustomize.Role
 	includes      []*bundle
-	settings      map[string]bool // see settingsOf
-	flag          string          // that its program needs in order to render it
-	remoteProxy   bool            // it depends on a chart from elsewhere that is named after a proxy or mesh
+	aliases       map[string][]string // of its dependencies, by their names
+	settings      map[string]bool     // see settingsOf
+	flag          string              // that its program needs in order to render it
+	remoteProxy   bool                // it depends on a chart from elsewhere that is named after a proxy or mesh
 }
 
 func (b *bundle) isChart() bool { return b.name != "" }

@@ -25,8 +25,13 @@ func (c *Catalog) readChart(b *bundle) bool {
 		return false
 	}
 	b.name = cmp.Or(k8s.Text(root(c.read(resolve(b.dir, chartFile))), "name"), filepath.Base(b.dir))
+	b.aliases = map[string][]string{}
 	for _, name := range []string{chartFile, "requirements.yaml"} {
 		for _, dependency := range k8s.Items(k8s.Child(root(c.read(resolve(b.dir, name))), "dependencies")) {
+			if alias, chart := k8s.Text(dependency, "alias"), k8s.Text(dependency, "name"); alias != "" {
+				b.aliases[chart] = append(b.aliases[chart], alias)
+			}
+
 			repository := k8s.Text(dependency, "repository")
 			if repository != "" {
 				b.flag = "--dependency-update"

@@ -1,6 +1,8 @@
 package rendering
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,12 +12,13 @@ import (
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/load/kustomize"
 	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
 )
 
 // This file describes what a kustomization does to proxies and meshes beyond what edsctl evaluates. A change needs a rendering if
 // it changes that description.
 
-// effect describes one object of a build, or something else that only Kustomize can evaluate.
+// effect describes one object of a build, or something else that only Kustomize can evaluate. Its lines are only compared.
 type effect struct {
 	subject subject
 	lines   []string
@@ -28,8 +31,6 @@ const (
 	ofOther subject = iota
 	ofMeshObject
 	ofProxy
-	ofKey    // a file with configuration, under the name of its key
-	ofOrigin // the file of a key, or one whose key an overlay replaces
 )
 
 func (e *effect) add(file string, lines ...string) {
@@ -39,14 +40,35 @@ func (e *effect) add(file string, lines ...string) {
 	}
 }
 
-// effects are those of a build, by their text.
-type effects map[string]effect
+// fingerprint is equal for effects with the same lines.
+type fingerprint [sha256.Size]byte
+
+// keyFile is the name of a key, and a file that has a text for it.
+type keyFile struct{ name, file string }
+
+// effects are those of a build.
+type effects struct {
+	exists    bool // the version has this build
+	described map[fingerprint]effect
+	// listed has the whole files with configuration that the build makes keys of, even if an overlay replaces them.
+	listed map[keyFile]bool
+	// deployed has the keys that matter to a proxy, and replacedBy those that they replace, each with the files that do so.
+	deployed   map[keyFile]bool
+	replacedBy map[keyFile][]string
+}
 
 func (all effects) add(e effect) {
-	if text := strings.Join(e.lines, "\n"); text != "" {
-		e.files = append(e.files, all[text].files...)
-		all[text] = e
+	if len(e.lines) == 0 {
+		return
 	}
+	id := fingerprint(sha256.Sum256(fmt.Appendf(nil, "%q", e.lines)))
+	e.files = append(e.files, all.described[id].files...)
+	all.described[id] = e
+}
+
+func (all effects) has(id fingerprint) bool {
+	_, found := all.described[id]
+	return found
 }
 
 // survey finds the effects of one build.
@@ -58,16 +80,16 @@ type survey struct {
 	following map[*kustomize.Edit]bool // the replacements whose sources have been described
 }
 
-// effectsOf returns the effects of a kustomization. They are nil only if it does not exist.
+// effectsOf returns the effects of a kustomization. b may be nil.
 func (v *version) effectsOf(b *bundle) effects {
 	if b == nil || b.isChart() || b.isComponent() {
-		return nil
+		return effects{}
 	}
-	if known := v.effects[b]; known != nil {
+	if known := v.effects[b]; known.exists {
 		return known
 	}
 
-	all := effects{}
+	all := effects{exists: true, described: map[fingerprint]effect{}, listed: map[keyFile]bool{}, deployed: map[keyFile]bool{}, replacedBy: map[keyFile][]string{}}
 	v.effects[b] = all
 	if !v.matters(b) {
 		return all
@@ -101,32 +123,26 @@ func (s *survey) addObjects(all effects) {
 	for _, o := range s.maps {
 		if isMounted[o] || s.isRelevantMap(o) {
 			all.add(s.describeMap(o))
-			for _, key := range o.Keys() {
-				all.add(originOf(key, "deployed"))
-				for inner := key.Replaces; inner != nil; inner = inner.Replaces {
-					e := originOf(inner, "replaced")
-					e.files = []string{key.File}
-					all.add(e)
-				}
-			}
+			all.addDeployed(o.Keys())
 		}
 		for _, key := range o.Keys() {
 			for ; key != nil; key = key.Replaces {
 				if key.Form == kustomize.WholeFile && s.reading(key.File) != Unread {
-					all.add(effect{subject: ofKey, lines: []string{key.Name, key.File}, files: []string{key.File}})
+					all.listed[keyFile{key.Name, key.File}] = true
 				}
 			}
 		}
 	}
 }
 
-func originOf(key *kustomize.Key, state string) effect {
-	return effect{subject: ofOrigin, lines: []string{key.Name, key.File, state}}
-}
-
-// fallsBack reports whether a build deploys a key that it replaced when it had an earlier effect.
-func (all effects) fallsBack(earlier effect) bool {
-	return earlier.lines[2] == "replaced" && all.has(earlier.lines[0]+"\n"+earlier.lines[1]+"\ndeployed")
+func (all effects) addDeployed(keys []*kustomize.Key) {
+	for _, key := range keys {
+		all.deployed[keyFile{key.Name, key.File}] = true
+		for old := key.Replaces; old != nil; old = old.Replaces {
+			replaced := keyFile{old.Name, old.File}
+			all.replacedBy[replaced] = append(all.replacedBy[replaced], key.File)
+		}
+	}
 }
 
 func meshFields() watch {
@@ -186,15 +202,16 @@ func startFields(kind string, containers, volumes []string) (w watch) {
 }
 
 var (
-	variableUse = lazy.Regexp(`\$[({]?(\w+)`)
-	variableKey = lazy.Regexp(`KeyRef":\{"key":"([^"]+)"`)
+	variableUse    = lazy.Regexp(`\$[({]?(\w+)`)
+	variableKey    = lazy.Regexp(`KeyRef":\{"key":"([^"]+)"`)
+	variablePrefix = lazy.Regexp(`"prefix":"(\w+)"`)
 )
 
 func captures(pattern *regexp.Regexp, lines []string) []string {
 	return grouping.Map(pattern.FindAllStringSubmatch(strings.Join(lines, "\n"), -1), func(match []string) string { return match[1] })
 }
 
-// describeProxy describes the mounts and arguments of a workload, with the variables that these use.
+// describeProxy describes the mounts and arguments of a workload, with the variables that these and its mounted keys use.
 func (s *survey) describeProxy(o *kustomize.Object, proxies []*kustomize.Container) effect {
 	e := effect{subject: ofProxy, lines: []string{o.Kind + " " + o.FirstID().Name}}
 	var containers, volumes []string
@@ -211,7 +228,7 @@ func (s *survey) describeProxy(o *kustomize.Object, proxies []*kustomize.Contain
 	slices.Sort(e.lines) // a patch reorders the containers
 	s.addFields(&e, o, startFields(o.Kind, containers, volumes))
 
-	variables := captures(variableUse(), e.lines)
+	variables := append(captures(variableUse(), e.lines), s.variablesInKeys(proxies)...)
 	if len(variables) == 0 {
 		return e
 	}
@@ -221,10 +238,44 @@ func (s *survey) describeProxy(o *kustomize.Object, proxies []*kustomize.Contain
 		w = append(w, containerFields(o.Kind, containers, "env", name)...)
 	}
 	s.addFields(&e, o, w)
+
+	keys := captures(variableKey(), e.lines)
+	for _, prefix := range append(captures(variablePrefix(), e.lines), "") {
+		keys = append(keys, grouping.Map(variables, func(name string) string { return strings.TrimPrefix(name, prefix) })...)
+	}
 	for _, source := range s.maps {
-		s.addKeys(&e, source, append(captures(variableKey(), e.lines), variables...)...)
+		s.addKeys(&e, source, grouping.Distinct(keys)...)
 	}
 	return e
+}
+
+// variablesInKeys returns the variables of the templates that some containers mount, and of the scripts that may fill them in.
+func (s *survey) variablesInKeys(containers []*kustomize.Container) (names []string) {
+	for _, c := range containers {
+		for _, m := range c.Mounts() {
+			for _, key := range m.Object.Keys() {
+				names = append(names, s.variablesIn(key)...)
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
+func (s *survey) variablesIn(key *kustomize.Key) []string {
+	if names, isKnown := s.variables[key]; isKnown {
+		return names
+	}
+
+	text := []byte(s.textOf(key))
+	if key.IsBase64 {
+		text, _ = base64.StdEncoding.DecodeString(key.Text) // what Kubernetes refuses has no variables
+	}
+	names := captures(variableUse(), []string{string(text)})
+	for _, mark := range placeholder.FindInTemplate(text) {
+		names = append(names, mark.Variables()...)
+	}
+	s.variables[key] = names
+	return names
 }
 
 // describeMap describes the keys of a ConfigMap or Secret that the gate does not compare as they are deployed.

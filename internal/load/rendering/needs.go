@@ -34,6 +34,7 @@ const (
 // Advisor says what has to be rendered to see the effect of a change.
 type Advisor struct {
 	before, after *version
+	isRendered    func(path string) bool
 	suspects      map[string]map[string]bool // see suspectsIn
 }
 
@@ -48,19 +49,21 @@ type version struct {
 	parents       map[*bundle][]*bundle
 	mattering     map[*bundle]bool
 	effects       map[*bundle]effects
-	allEffects    effects
+	allEffects    map[fingerprint]effect
+	variables     map[*kustomize.Key][]string
 }
 
 // NewAdvisor returns an advisor for the old and the new version. It considers only the charts and kustomizations that have a
-// relevant file. reading is given an absolute path.
-func NewAdvisor(catalogs [2]*Catalog, relevant func(text []byte) bool, reading func(path string) Reading) *Advisor {
+// relevant file. reading and isRendered are given an absolute path.
+func NewAdvisor(catalogs [2]*Catalog, relevant func(text []byte) bool, reading func(path string) Reading, isRendered func(path string) bool) *Advisor {
 	newVersion := func(c *Catalog) *version {
 		return &version{
 			catalog: c, relevant: relevant, reading: reading,
 			relevantFiles: map[string]bool{}, relevantNodes: map[document.Node]bool{}, mattering: map[*bundle]bool{}, effects: map[*bundle]effects{},
+			variables: map[*kustomize.Key][]string{},
 		}
 	}
-	return &Advisor{before: newVersion(catalogs[0]), after: newVersion(catalogs[1]), suspects: map[string]map[string]bool{}}
+	return &Advisor{before: newVersion(catalogs[0]), after: newVersion(catalogs[1]), isRendered: isRendered, suspects: map[string]map[string]bool{}}
 }
 
 // Needs returns what has to be rendered because a file has changed.
@@ -119,7 +122,11 @@ func (a *Advisor) suspectsIn(dir string) map[string]bool {
 	suspects := map[string]bool{}
 	a.suspects[dir] = suspects
 	old, current := a.before.catalog.load(dir), a.after.catalog.load(dir)
-	changed := a.changedEffects(a.before.effectsOf(old), a.after.effectsOf(current))
+	was, now := a.before.effectsOf(old), a.after.effectsOf(current)
+	changed := a.changedEffects(was, now)
+	if files := append(a.strandedFiles(was, now), lostOverrides(was, now)...); len(files) > 0 {
+		changed = append(changed, effect{files: files})
+	}
 	if len(changed) == 0 {
 		return suspects
 	}
@@ -140,46 +147,56 @@ func (a *Advisor) suspectsIn(dir string) map[string]bool {
 // changedEffects returns the effects that only one version of a build has. An overlay that is new, renamed or newly included may
 // start a proxy as another one does, and the gate itself judges the proxies of one that is removed.
 func (a *Advisor) changedEffects(was, now effects) (changed []effect) {
-	hasNewFile := map[string]bool{} // by key
-	for text, e := range now {
-		if e.subject == ofKey && !was.has(text) {
-			hasNewFile[e.lines[0]] = true
-		}
-		isCopy := (was == nil || e.subject == ofProxy) && !was.has(text) && a.before.hasEffect(text)
-		if !was.has(text) && !isCopy && e.subject != ofKey && e.subject != ofOrigin {
+	for id, e := range now.described {
+		mayBeCopy := !was.exists || e.subject == ofProxy
+		if !was.has(id) && (!mayBeCopy || !a.before.hasEffect(id)) {
 			changed = append(changed, e)
 		}
 	}
-	for text, e := range was {
-		isHarmless := now == nil && (e.subject != ofMeshObject || a.after.hasEffect(text))
-		// A file that remains, but is no longer its key, was probably meant to be.
-		if e.subject == ofKey && (hasNewFile[e.lines[0]] || !a.after.catalog.isFile(e.files[0])) {
-			isHarmless = true
-		}
-		if e.subject == ofOrigin {
-			isHarmless = !now.fallsBack(e)
-		}
-		if !now.has(text) && !isHarmless {
+	for id, e := range was.described {
+		isHarmless := !now.exists && (e.subject != ofMeshObject || a.after.hasEffect(id))
+		if !now.has(id) && !isHarmless {
 			changed = append(changed, e)
 		}
 	}
 	return changed
 }
 
-func (all effects) has(text string) bool {
-	_, found := all[text]
-	return found
+// strandedFiles returns the files that remain, but are no longer their keys, although no other file has taken their place.
+func (a *Advisor) strandedFiles(was, now effects) (files []string) {
+	hasNewFile := map[string]bool{}
+	for key := range now.listed {
+		hasNewFile[key.name] = hasNewFile[key.name] || !was.listed[key]
+	}
+
+	for key := range was.listed {
+		if now.exists && !now.listed[key] && !hasNewFile[key.name] && a.after.catalog.isFile(key.file) {
+			files = append(files, key.file)
+		}
+	}
+	return files
+}
+
+// lostOverrides returns the files that replaced a key which the build now deploys.
+func lostOverrides(was, now effects) (files []string) {
+	for key, overrides := range was.replacedBy {
+		if now.deployed[key] && now.replacedBy[key] == nil {
+			files = append(files, overrides...)
+		}
+	}
+	return files
 }
 
 // hasEffect reports whether any build has an effect.
-func (v *version) hasEffect(text string) bool {
+func (v *version) hasEffect(id fingerprint) bool {
 	if v.allEffects == nil {
-		v.allEffects = effects{}
+		v.allEffects = map[fingerprint]effect{}
 		for _, b := range v.catalog.all() {
-			maps.Copy(v.allEffects, v.effectsOf(b))
+			maps.Copy(v.allEffects, v.effectsOf(b).described)
 		}
 	}
-	return v.allEffects.has(text)
+	_, found := v.allEffects[id]
+	return found
 }
 
 func (v *version) need(b *bundle) Need {

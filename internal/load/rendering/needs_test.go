@@ -54,7 +54,7 @@ func needsOf(t *testing.T, project, before, changes texts) string {
 			return WhollyRead
 		}
 		return Unread
-	})
+	}, func(path string) bool { return strings.HasSuffix(path, "rendered/Chart.yaml") })
 
 	var commands []string
 	for name := range changed {
@@ -116,6 +116,9 @@ func TestKustomizationsThatNeedRendering(t *testing.T) {
 	remote := func(ref, more string) texts {
 		return texts{"prod/": "resources: [../base, 'https://example.invalid/r?ref=" + ref + "']\n" + more}
 	}
+	template := texts{"base/envoy.yaml": "static_resources: {a: '${PORT} ${LOG_LEVEL}'}"}
+	prefixed := manifest("image: proxy:1", "envFrom: [{prefix: LOG_, configMapRef: {name: app}}]")
+	maps.Copy(prefixed, template)
 	const mergesHosts = "configMapGenerator: [{name: proxy, behavior: merge, files: [eds.yaml]}]"
 	const mergeRoute = "patches: [{patch: '{kind: VirtualService, metadata: {name: web, labels: {"
 
@@ -144,12 +147,17 @@ func TestKustomizationsThatNeedRendering(t *testing.T) {
 		{"key that is not replaced", replacement("ConfigMap", "data.[eds.yaml]"), texts{"base/envoy.yaml": "static_resources: {a: b}"}, false},
 		{"annotation beside a remote base", remote("1", ""), remote("1", "commonAnnotations: {a: b}"), false},
 		{"new hosts", nil, texts{"prod/": onBase + "configMapGenerator: [{name: proxy, behavior: merge, files: [eds.yaml, b-eds.yaml]}]", "prod/eds.yaml": "b", "prod/b-eds.yaml": "b"}, false},
+		{"variable that no template uses", template, texts{"base/app.env": "HOST=b"}, false},
 		{"new overlay", nil, texts{"dev/": onBase}, false},
 
 		{"moved mount", nil, manifest("mountPath: /etc/envoy", "mountPath: /etc/proxy"), true},
 		{"other volume", nil, manifest("{name: proxy}}", "{name: app}}"), true},
 		{"used variable", nil, manifest("value: a", "value: b"), true},
 		{"variable in an env file", nil, texts{"base/app.env": "ZONE=b"}, true},
+		{"variable of a template", texts{"base/envoy.yaml": "static_resources: {a: '{{ .Env.OTHER }}'}"}, manifest("value: x", "value: z"), true},
+		{"variable of a template in an env file", template, texts{"base/app.env": "PORT=2"}, true},
+		{"variable with a prefix", prefixed, texts{"base/app.env": "LEVEL=2"}, true},
+		{"repeated field", nil, overlay("namePrefix: ''\nnamePrefix: ''"), true},
 		{"patched arguments", nil, ofPod("op: replace, path: /containers/0/args/1, value: b"), true},
 		{"removed volumes", nil, ofPod("op: remove, path: /volumes"), true},
 		{"merged mount", nil, mergePod("{containers: [{name: proxy, volumeMounts: [{name: own, mountPath: /etc/envoy}]}]}"), true},
@@ -197,6 +205,11 @@ func TestValuesThatNeedRendering(t *testing.T) {
 		{"env/prod.yaml", "port: {{ a }}1", "port: {{ a }}2", true},
 		{"env/prod.yaml", "port: 80", "{port: 80, title: a}", true},
 		{"shop/eu.yaml", "other: 1", "other: 2", true},
+		{"env/prod.yaml.j2", "port: 80", "port: 81", true},
+		{"env/prod.tftpl", "port: 80", "port: 81", true},
+		{"shop/scripts/auth.lua", "a()", "b()", true},
+		{"shop/LICENSE", "a", "b", false},
+		{"env/Makefile", "port: a", "port: b", false},
 		{"env/values.yaml", "{port: 80, theme: a}", "{port: 80, theme: b}", false},
 		{"env/prod.yaml", "shop: {owner: a}", "shop: {owner: b}", false},
 		{"env/prod.yaml", "size: 1", "size: 2", false},
@@ -213,6 +226,24 @@ func TestValuesThatNeedRendering(t *testing.T) {
 		want := map[bool]string{true: "helm template shop -f " + tt.file}[tt.want]
 		if got := needsOf(t, charts, texts{tt.file: tt.before}, texts{tt.file: tt.after}); got != want {
 			t.Errorf("%s with %q: got %q, want %q", tt.file, tt.after, got, want)
+		}
+	}
+}
+
+func TestValuesOfAliasedAndRenderedCharts(t *testing.T) {
+	for _, tt := range []struct{ before, after, want string }{
+		{"front: {port: 80}", "front: {port: 81}", "helm template site -f a.yaml"},
+		{"back: {port: 80}", "back: {port: 81}", ""},
+		{"{hosts: [a], zone: a}", "{hosts: [b], zone: a}", "helm template rendered -f a.yaml"},
+		{"{hosts: [a], theme: dark}", "{hosts: [b], theme: dark}", ""},
+	} {
+		charts := texts{
+			"site/Chart.yaml": "{name: site, dependencies: [{name: shop, alias: front}]}", "site/charts/shop/Chart.yaml": "name: shop",
+			"site/charts/shop/values.yaml": "port: 80", "site/charts/shop/templates/a.yaml": "kind: VirtualService",
+			"rendered/Chart.yaml": "name: rendered", "rendered/values.yaml": "{hosts: [], zone: a}", "rendered/templates/a.yaml": "kind: VirtualService",
+		}
+		if got := needsOf(t, charts, texts{"a.yaml": tt.before}, texts{"a.yaml": tt.after}); got != tt.want {
+			t.Errorf("%q: got %q, want %q", tt.after, got, tt.want)
 		}
 	}
 }

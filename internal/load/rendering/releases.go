@@ -147,8 +147,9 @@ func (a *version) namesRouting(part string, d k8s.Difference) bool {
 func (a *version) chartOf(v values, d k8s.Difference) *bundle {
 	for _, b := range a.catalog.all() {
 		pointedTo := v.chart != "" && strings.HasSuffix(b.dir, filepath.Join(string(filepath.Separator), v.chart))
-		changesItsSection := len(d.Path) > 0 && d.Path[0].Name == b.name
-		hasItsSection := k8s.Child(v.parts[""], b.name).IsValid()
+		sections := a.sectionsOf(b)
+		changesItsSection := len(d.Path) > 0 && slices.Contains(sections, d.Path[0].Name)
+		hasItsSection := slices.ContainsFunc(sections, func(name string) bool { return k8s.Child(v.parts[""], name).IsValid() })
 		reached := pointedTo || changesItsSection || hasItsSection
 		if b.isChart() && reached && a.matters(b) {
 			return b

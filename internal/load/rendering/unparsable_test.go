@@ -56,7 +56,7 @@ func TestUnparsableKustomizations(t *testing.T) {
 
 func TestPatchOfAnUnparsableKustomizationNeedsRendering(t *testing.T) {
 	catalog := catalogWith(t, "prod/kustomization.yaml", "resources: [../base]\npatches:\n\t- path: patches/timeout.yaml")
-	advisor := NewAdvisor([2]*Catalog{catalog, catalog}, func(text []byte) bool { return string(text) == "kind: VirtualService" }, func(string) Reading { return Unread })
+	advisor := NewAdvisor([2]*Catalog{catalog, catalog}, func(text []byte) bool { return string(text) == "kind: VirtualService" }, func(string) Reading { return Unread }, nil)
 	if needs := advisor.Needs("prod/patches/timeout.yaml"); len(needs) != 1 || !slices.Equal(needs[0].Commands, []string{"kustomize build prod"}) {
 		t.Errorf("the patch needs %+v, want a rendering of prod", needs)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
 )
 
 // valuesFileNeeds applies the rule for Helm's values to a changed file that is no part of a chart. It needs a rendering if it lies
@@ -19,8 +20,8 @@ import (
 func (a *Advisor) valuesFileNeeds(path string) []Need {
 	c := a.after.catalog
 	charts := slices.DeleteFunc(slices.Clone(c.all()), func(b *bundle) bool { return !b.isChart() })
-	isData := input.Match([]string{"*.{yaml,yml,json}"}, filepath.ToSlash(path))
-	if len(charts) == 0 || !isData || kustomize.IsFile(path) || a.after.reading(path) == WhollyRead {
+	home := innermost(charts, path)
+	if len(charts) == 0 || home == nil && !mayHoldValues(path) || kustomize.IsFile(path) || a.after.reading(path) == WhollyRead {
 		return nil
 	}
 
@@ -30,13 +31,13 @@ func (a *Advisor) valuesFileNeeds(path string) []Need {
 	}
 
 	keys := changedKeys(before, after)
-	home := innermost(charts, path)
 	var readers []*bundle
 	for _, chart := range grouping.Where(charts, a.after.matters) {
 		switch {
+		case home == nil && a.isRendered(resolve(chart.dir, chartFile)) && !a.after.isMostlyFor(chart, before) && !a.after.isMostlyFor(chart, after):
 		case home == nil:
 			readers = append(readers, a.after.chartsThatRead(keys, chart)...)
-		case chart == home && !isHiddenOrTest(home.dir, path):
+		case chart == home && mayBeInput(home.dir, path):
 			readers = append(readers, chart)
 		}
 	}
@@ -52,14 +53,41 @@ func (a *Advisor) valuesFileNeeds(path string) []Need {
 	return []Need{need}
 }
 
-// chartsThatRead returns the charts to render if any of some keys is a setting of one. Under the chart's name, a setting reaches it
+// mayHoldValues reports whether the name of a file is that of data, of a template for data, or of values.
+func mayHoldValues(path string) bool {
+	output, _ := placeholder.RenderedName(filepath.Base(path))
+	isTemplate := placeholder.MatchesSourceGlobs(filepath.Base(path)) && filepath.Ext(output) == ""
+	return isTemplate || input.Match([]string{"*.{yaml,yml,json}", "values", "*.values", "values.*"}, output)
+}
+
+// isMostlyFor reports whether most top-level keys of a text are for a chart. That tells the values of another of its releases from
+// the file of another program.
+func (v *version) isMostlyFor(chart *bundle, text []byte) bool {
+	keys := grouping.Distinct(grouping.Map(changedKeys(nil, text), func(key [2]string) string { return key[0] }))
+	settings, sections := v.catalog.settingsOf(chart), v.sectionsOf(chart)
+	own := grouping.Where(keys, func(key string) bool { return settings[key] || key == "global" })
+	return 2*len(own) > len(keys) || slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(sections, key) })
+}
+
+// sectionsOf returns the keys under which the values of a parent reach a chart.
+func (v *version) sectionsOf(chart *bundle) []string {
+	names := []string{chart.name}
+	for _, parent := range v.parentsOf(chart) {
+		names = append(names, parent.aliases[chart.name]...)
+	}
+	return names
+}
+
+// chartsThatRead returns the charts to render if any of some keys is a setting of one. Under the chart's name or alias, a setting reaches it
 // only through a parent, which may lie in another repository.
 func (v *version) chartsThatRead(keys [][2]string, chart *bundle) (readers []*bundle) {
 	settings := v.catalog.settingsOf(chart)
 	if slices.ContainsFunc(keys, func(key [2]string) bool { return settings[key[0]] }) {
 		readers = append(readers, chart)
 	}
-	if !slices.ContainsFunc(keys, func(key [2]string) bool { return key[0] == chart.name && settings[key[1]] }) {
+
+	sections := v.sectionsOf(chart)
+	if !slices.ContainsFunc(keys, func(key [2]string) bool { return slices.Contains(sections, key[0]) && settings[key[1]] }) {
 		return readers
 	}
 
@@ -69,10 +97,11 @@ func (v *version) chartsThatRead(keys [][2]string, chart *bundle) (readers []*bu
 	return append(readers, chart)
 }
 
-// isHiddenOrTest reports whether a file in a chart is for its own tests, or for a tool such as the CI of a chart's repository.
-func isHiddenOrTest(chart, path string) bool {
+// mayBeInput is false for the documents and tests of a chart, and for the files of tools such as its repository's CI.
+func mayBeInput(chart, path string) bool {
 	inside, _ := filepath.Rel(chart, path) // both are absolute
-	return input.Match([]string{".*", ".*/**", "{ci,tests}/**"}, filepath.ToSlash(inside))
+	others := []string{".*", ".*/**", "{ci,tests,docs}/**", "{README,LICENSE,NOTICE,CHANGELOG,OWNERS,CODEOWNERS,Makefile}*", "*.{png,svg,jpg}"}
+	return !input.Match(others, filepath.ToSlash(inside))
 }
 
 // settingsOf returns the top-level keys that a chart's values.yaml or its templates name.

@@ -49,7 +49,7 @@ func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
 	for _, name := range slices.AppendSeq(slices.Clone(c.Checkout.Reported), maps.Keys(reported)) {
 		readings[scope.RealPath(name)] = max(readings[scope.RealPath(name)], rendering.PartlyRead)
 	}
-	c.advisor = rendering.NewAdvisor(c.Checkout.Catalogs, configuresProxy, func(path string) rendering.Reading { return readings[path] })
+	c.advisor = rendering.NewAdvisor(c.Checkout.Catalogs, configuresProxy, func(path string) rendering.Reading { return readings[path] }, c.New.Workspace.Uses)
 	c.needsRendering = map[string]bool{}
 
 	var found []*unrendered
