@@ -200,6 +200,7 @@ func (l *layer) targetOf(o object) fields {
 	return pick(l.Rand,
 		fields{"kind": o.kind, "name": o.name},
 		fields{"version": "v1", "kind": o.kind, "name": o.name + "|other"},
+		fields{"version": pick(l.Rand, "v2", "v."), "kind": o.kind, "name": o.name},
 		fields{"kind": o.kind, "name": o.name, "labelSelector": pick(l.Rand, "tier=a", "tier != a", "tier", "!tier", "tier in (b, c)", "tier,tier notin (b)")},
 	)
 }
@@ -244,6 +245,7 @@ func (l *layer) addJSONPatch(o object) {
 		[]fields{set},
 		[]fields{set, {"op": "replace", "path": key, "value": l.value(o)}},
 		[]fields{set, {"op": "remove", "path": key}},
+		[]fields{set, {"op": "remove", "path": "/data/" + l.someKeys()[0]}},
 		[]fields{{"op": "replace", "path": "/data", "value": l.data(o)}},
 		[]fields{set, {"op": "replace", "path": "/metadata/name", "value": l.unique("name")}},
 	)

@@ -1,11 +1,11 @@
 // Command kustomize compares the ConfigMaps and Secrets that edsctl evaluates with those that the real Kustomize builds, on
-// generated layouts. It fails if their names, keys or texts differ, or if only one of the two refuses a build.
+// generated layouts. It fails if their names, keys or texts differ, or if only one of the two refuses a build. Kustomize also
+// judges the written cases, which have each kind of mistake that edsctl reports in a kustomization.
 //
 // The layouts have no remote base, chart or plugin, so Kustomize needs no network.
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -37,7 +37,7 @@ func main() {
 	c := comparison{program: *program}
 	var errs []error
 	for i := range *layouts {
-		if err := c.compareLayout(context.Background(), generate(rand.New(rand.NewPCG(*seed, uint64(i))))); err != nil {
+		if err := withBuilds(generate(rand.New(rand.NewPCG(*seed, uint64(i)))), c.compareBuild); err != nil {
 			errs = append(errs, fmt.Errorf("layout %d: %w", i, err))
 		}
 	}
@@ -46,6 +46,14 @@ func main() {
 	if c.agreed <= c.refused {
 		errs = append(errs, errors.New("too few builds were compared"))
 	}
+
+	for _, written := range writtenCases() {
+		if err := withBuilds(written.files(), func(build *kustomize.Build) error { return c.judge(build, written.want) }); err != nil {
+			errs = append(errs, fmt.Errorf("%q: %w", written.text, err))
+		}
+	}
+	fmt.Printf("kustomize: judged %d written cases\n", len(writtenCases()))
+
 	if err := errors.Join(errs...); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -57,8 +65,8 @@ type comparison struct {
 	agreed, refused int
 }
 
-// compareLayout keeps the files of a layout that shows a difference.
-func (c *comparison) compareLayout(ctx context.Context, files map[string]string) error {
+// withBuilds writes some files, and checks each of their builds. It keeps the files if a check fails.
+func withBuilds(files map[string]string, check func(*kustomize.Build) error) error {
 	root, err := os.MkdirTemp("", "edsctl-kustomize-")
 	if err != nil {
 		return err
@@ -76,30 +84,70 @@ func (c *comparison) compareLayout(ctx context.Context, files map[string]string)
 
 	reader := kustomize.NewReader(kustomize.Options{Tree: input.Disk(nil), Checkout: func(string) string { return root }})
 	for _, build := range reader.Builds(names) {
-		if err := c.compareBuild(ctx, build); err != nil {
+		if err := check(build); err != nil {
 			return fmt.Errorf("%s: %w", build.Dir, err)
 		}
 	}
 	return os.RemoveAll(root)
 }
 
-func (c *comparison) compareBuild(ctx context.Context, build *kustomize.Build) error {
-	var message bytes.Buffer
-	cmd := exec.CommandContext(ctx, c.program, "build", build.Dir)
-	cmd.Stderr = &message
-	output, err := cmd.Output()
+// run returns the output of Kustomize, or else its reason for refusing a build.
+func (c *comparison) run(build *kustomize.Build, flags ...string) (output []byte, refusal string, err error) {
+	output, err = exec.CommandContext(context.Background(), c.program, append([]string{"build", build.Dir}, flags...)...).Output()
+	if exit, isRefused := errors.AsType[*exec.ExitError](err); isRefused {
+		return nil, fmt.Sprintf("%v: %s", exit, exit.Stderr), nil
+	}
+	return output, "", err
+}
 
-	_, isRefused := errors.AsType[*exec.ExitError](err)
+func (c *comparison) compareBuild(build *kustomize.Build) error {
+	output, refusal, err := c.run(build)
 	switch {
-	case isRefused && len(build.Problems) > 0:
+	case err != nil:
+		return err
+	case refusal != "" && len(build.Problems) > 0:
 		c.refused++
 		return nil
-	case err != nil:
-		return fmt.Errorf("only Kustomize fails: %w: %s", err, message.String())
+	case refusal != "":
+		return fmt.Errorf("only Kustomize fails: %s", refusal)
 	case len(build.Problems) > 0:
 		return fmt.Errorf("only edsctl fails: %s", build.Problems[0].Message)
 	}
 
+	c.agreed++
+	return compareKeys(output, build)
+}
+
+// judge checks that both programs give the overlay of a written case its verdict.
+func (c *comparison) judge(build *kustomize.Build, want verdict) error {
+	if filepath.Base(build.Dir) != "top" {
+		return nil
+	}
+
+	_, refusal, err := c.run(build)
+	output, laxRefusal, laxErr := c.run(build, "--load-restrictor", "LoadRestrictionsNone")
+	if err := errors.Join(err, laxErr); err != nil {
+		return err
+	}
+	if (refusal != "") != (want == refused || want == confined) || (laxRefusal != "") != (want == refused) {
+		return fmt.Errorf("expected that Kustomize %s, but it says %q", want, refusal)
+	}
+
+	var kinds []kustomize.ProblemKind
+	for _, problem := range build.Problems {
+		kinds = append(kinds, problem.Kind)
+	}
+	wantKinds := map[verdict][]kustomize.ProblemKind{doubted: {kustomize.Doubtful}, confined: {kustomize.Doubtful}, refused: {kustomize.Invalid}}
+	switch {
+	case !slices.Equal(kinds, wantKinds[want]):
+		return fmt.Errorf("expected that Kustomize %s, but edsctl has problems of the kinds %v", want, kinds)
+	case want == refused:
+		return nil
+	}
+	return compareKeys(output, build)
+}
+
+func compareKeys(output []byte, build *kustomize.Build) error {
 	want, wantErr := rendered(output)
 	got, gotErr := evaluated(build)
 	if err := errors.Join(wantErr, gotErr); err != nil {
@@ -108,7 +156,6 @@ func (c *comparison) compareBuild(ctx context.Context, build *kustomize.Build) e
 	if difference := cmp.Diff(want, got); difference != "" {
 		return fmt.Errorf("the keys differ (-Kustomize +edsctl):\n%s", difference)
 	}
-	c.agreed++
 	return nil
 }
 

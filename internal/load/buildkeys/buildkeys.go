@@ -52,6 +52,7 @@ type Set struct {
 
 	byKey          map[*kustomize.Key]*Key // for the keys of containers
 	startsDirectly bool
+	isUnneeded     map[string]bool // see unneededFiles
 }
 
 // Proxies returns those of a build.
@@ -75,6 +76,32 @@ func (x *Index) Proxies(build *kustomize.Build) (proxies []Proxy) {
 		proxies = append(proxies, x.newProxy(build, together))
 	}
 	return proxies
+}
+
+// OverridesConfiguration reports whether a build replaces a key of a build that it includes, and either has Envoy's configuration.
+func (x *Index) OverridesConfiguration(build *kustomize.Build) bool {
+	isInherited := map[*kustomize.Key]bool{}
+	for _, inner := range build.Includes {
+		for _, key := range keysOf(inner) {
+			isInherited[key] = true
+		}
+	}
+
+	for _, key := range keysOf(build) {
+		if isInherited[key] {
+			continue
+		}
+		for old := key.Replaces; old != nil; old = old.Replaces {
+			if isInherited[old] && (x.KeyOf(old).IsConfiguration || x.KeyOf(key).IsConfiguration) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func keysOf(build *kustomize.Build) []*kustomize.Key {
+	return slices.Concat(grouping.Map(build.Maps(), (*kustomize.Object).Keys)...)
 }
 
 func (x *Index) newProxy(build *kustomize.Build, maps []*builtMap) Proxy {
@@ -116,7 +143,7 @@ func (x *Index) newSet(build *kustomize.Build, maps []*builtMap) Set {
 		}
 	}
 
-	s.Signature = signature.String()
+	s.Signature, s.isUnneeded = signature.String(), s.unneededFiles()
 	return s
 }
 

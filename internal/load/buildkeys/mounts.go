@@ -67,12 +67,20 @@ func absence(c *kustomize.Container, file string, isMeantForVolume bool) string 
 	return ""
 }
 
-// Find returns the key that is mounted at a path, or else says why the proxy is certain to have no such file.
+// Find returns the key that is mounted at a path, or else says why the proxy is certain to lack that file.
 func (s *Set) Find(file string) (found *Key, whyAbsent string) {
 	if !path.IsAbs(file) {
 		return nil, ""
 	}
 
+	found, whyAbsent = s.findMounted(file)
+	if s.isUnneeded[path.Clean(file)] {
+		return found, ""
+	}
+	return found, whyAbsent
+}
+
+func (s *Set) findMounted(file string) (found *Key, whyAbsent string) {
 	hasOneBootstrap := len(grouping.Where(s.Keys, func(key *Key) bool { return key.IsBootstrap })) == 1
 	mayExist := false
 	for _, c := range s.Containers {
@@ -95,6 +103,54 @@ func (s *Set) Find(file string) (found *Key, whyAbsent string) {
 		return found, ""
 	}
 	return nil, whyAbsent
+}
+
+// Supplies reports whether a key can be the file at a path.
+func (s *Set) Supplies(file string) bool {
+	key, whyAbsent := s.Find(file)
+	return key != nil || whyAbsent == "" && s.ByName[path.Base(file)] != nil
+}
+
+// unneededFiles returns the paths to which only those bootstraps lead that no container starts.
+func (s *Set) unneededFiles() map[string]bool {
+	var started []*Key
+	for _, c := range s.Containers {
+		file, _ := bootstrapPath(c)
+		_, key := c.Find(file)
+		if file == "" || s.byKey[key] == nil { // it may start any
+			return nil
+		}
+		started = append(started, s.byKey[key])
+	}
+	if len(started) == 0 {
+		return nil
+	}
+
+	unneeded := s.filesOf(grouping.Where(s.Keys, func(key *Key) bool { return key.IsBootstrap }))
+	for file := range s.filesOf(started) {
+		delete(unneeded, file)
+	}
+	return unneeded
+}
+
+// filesOf returns the paths to which some keys lead, also through other keys.
+func (s *Set) filesOf(keys []*Key) map[string]bool {
+	files := map[string]bool{}
+	for i := 0; i < len(keys); i++ {
+		for _, file := range grouping.Map(keys[i].References, path.Clean) {
+			if files[file] {
+				continue
+			}
+
+			files[file] = true
+			if key, _ := s.findMounted(file); key != nil {
+				keys = append(keys, key)
+			} else {
+				keys = append(keys, s.ByName[path.Base(file)]...)
+			}
+		}
+	}
+	return files
 }
 
 // AbsentMessage words a reason that Find gives.

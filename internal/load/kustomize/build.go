@@ -137,7 +137,7 @@ func (e *evaluation) addManifest(entry Entry) {
 	follow := e.reader.options.Follow
 	for _, source := range k8s.Objects(m.docs...) {
 		o := newObject(source.ID, Place{entry.Path, source.Span()})
-		o.Node = source.Node
+		o.Node, o.version = source.Node, versionIn(source.APIVersion)
 		o.addMetadata(k8s.Child(o.Node, "metadata"))
 
 		switch pod := podSpec(o.Kind, o.Node); {

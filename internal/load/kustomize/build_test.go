@@ -120,6 +120,15 @@ var keyTests = []struct {
 		"top/": onBase + "patches: [{path: p.yaml, " + target + "}]", "top/p.yaml": "- {op: remove, path: /data/a}\n- {op: add, path: /data/c~0, value: x}",
 	}, "m: b=base/b c~=top/p.yaml:2"},
 	{"other target", files{"top/": onBase + "patches: [{patch: '[{op: remove, path: /data}]', target: {name: 'm.+'}}]"}, "m: a=base/a b=base/b"},
+	{"other version", files{"top/": onBase + "patches: [{patch: '[{op: remove, path: /data/a}]', target: {version: v2}}]"}, "m: a=base/a b=base/b"},
+	{"removal after a copy", files{"top/": onBase + "patches: [{patch: '[{op: copy, from: /data/a, path: /data/c}, {op: remove, path: /data/c}]', " + target + "}]"},
+		"m?: a=base/a b=base/b"},
+	{"removal from an absent env file", files{
+		"top/": onBase + "configMapGenerator: [{name: m, behavior: merge, envs: [x.env]}]\npatches: [{patch: '[{op: remove, path: /data/X}]', " + target + "}]",
+	}, "m: a=base/a b=base/b"},
+	{"generator plugin", files{"top/": onBase + "generators: ['{apiVersion: builtin, kind: ConfigMapGenerator, metadata: {name: m}, behavior: merge}']"},
+		"m?: a=base/a b=base/b"},
+	{"object for Flux", files{"top/": "apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec: {path: .}"}, ""},
 	{"move", files{"top/": onBase + "patches: [{patch: '[{op: move, from: /data/a, path: /data/b}]', " + target + "}]"}, "m?: a=base/a b=base/b"},
 	{"other label", files{"top/": onBase + dropsLabelled}, "m: a=base/a b=base/b"},
 	{"label", files{"mid/": onBase + "commonLabels: {a: b}", "top/": "resources: [../mid]\n" + dropsLabelled}, "m?: b=base/b"},
@@ -165,6 +174,18 @@ func TestProblems(t *testing.T) {
 		"resources: [../base, ../base]":              "top/kustomization.yaml:1: ConfigMap m is defined twice",
 		"components: [../base]":                      "top/kustomization.yaml:1: the directory has no Component",
 		"patches: [{path: p.yaml}]":                  "top/p.yaml:1: the patch of ConfigMap m matches no object",
+
+		"resource: [../base]":                                `top/kustomization.yaml:1: a kustomization has no field "resource"; did you mean "resources"?`,
+		"patches:\n- target: {apiVersion: v1}":               `top/kustomization.yaml:2: target has no field "apiVersion"`,
+		"patches: [p.yaml]":                                  `top/kustomization.yaml:1: an entry of patches must be a mapping, such as "path: p.yaml"`,
+		"patches: [{}]":                                      "top/kustomization.yaml:1: the entry has neither a path nor a patch",
+		"namespace: a\nnamespace: b":                         `top/kustomization.yaml:2: the field "namespace" is repeated`,
+		"secretGenerator: [{files: [a, a]}]":                 `top/kustomization.yaml:1: the generator of Secret has the key "a" twice`,
+		"secretGenerator: [{files: [../base/a, ../base/b]}]": "top/kustomization.yaml:1: this file is outside the kustomization's directory",
+		"generators: ['{kind: ksops}']":                      "top/kustomization.yaml:1: this generator is not applied",
+
+		onBase + "patches: [{patch: '[{op: remove, path: /data/c}]', " + target + "}]":          `top/kustomization.yaml:2: the patch removes the key "c"`,
+		onBase + "patches: [{patch: '{apiVersion: v2, kind: ConfigMap, metadata: {name: m}}'}]": "top/kustomization.yaml:2: the patch of ConfigMap m has another apiVersion",
 	} {
 		p := evaluate(t, base(), files{
 			"top/": text, "top/p.yaml": mapHead, "top/out": "-> ../../outside", "broken/": "[]", "loop/": component + "components: [.]",

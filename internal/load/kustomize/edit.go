@@ -37,7 +37,7 @@ const (
 	MergePatch Means = iota
 	JSONPatch
 	Replacement
-	// Plugin is a transformer that is not built in, or a patch that cannot be read. It may change anything in its targets.
+	// Plugin is a transformer or generator that is not evaluated, or a patch that cannot be read. It may change anything in its targets.
 	Plugin
 	Namespace
 	Prefix
@@ -55,9 +55,9 @@ type Selector struct {
 	// Conditions are the labels and annotations by which it also selects.
 	Conditions string
 
-	labels, annotations          string         // the two parts of Conditions
-	isExact                      bool           // it names one object, as a patch without a target does
-	group, kind, namespace, name *regexp.Regexp // nil if they match all
+	labels, annotations                   string         // the two parts of Conditions
+	isExact                               bool           // it names one object, as a patch without a target does
+	group, version, kind, namespace, name *regexp.Regexp // nil if they match all
 }
 
 func selectorOf(n document.Node) Selector {
@@ -68,7 +68,7 @@ func selectorOf(n document.Node) Selector {
 		labels:      text("labelSelector"),
 		annotations: text("annotationSelector"),
 	}
-	s.group, s.kind = wholePattern(s.Group), wholePattern(s.Kind)
+	s.group, s.version, s.kind = wholePattern(s.Group), wholePattern(text("version")), wholePattern(s.Kind)
 	s.namespace, s.name = wholePattern(s.Namespace), wholePattern(s.Name)
 	return s
 }
@@ -90,9 +90,16 @@ func (s Selector) Selects(o *Object) bool {
 		return pattern == nil || slices.ContainsFunc(texts, pattern.MatchString)
 	}
 	first, now := normal(o.ids[0]), normal(o.ID)
-	return matches(s.kind, o.Kind) && matches(s.group, o.Group) &&
+	return matches(s.kind, o.Kind) && matches(s.group, o.Group) && s.hasVersionOf(o) &&
 		matches(s.name, first.Name, now.Name) && matches(s.namespace, first.Namespace, now.Namespace)
 }
+
+func (s Selector) hasVersionOf(o *Object) bool {
+	return s.version == nil || o.version == "" || s.version.MatchString(o.version)
+}
+
+// versionIn returns an apiVersion without its group.
+func versionIn(apiVersion string) string { return apiVersion[strings.LastIndex(apiVersion, "/")+1:] }
 
 // normal returns an ID by which two objects can be compared.
 func normal(id k8s.ID) k8s.ID {

@@ -1,6 +1,7 @@
 package kustomize
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"maps"
@@ -9,17 +10,19 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
 // generator is an entry of configMapGenerator or secretGenerator.
 type generator struct {
-	id       k8s.ID
-	at       Place
-	behavior string
-	keys     []*Key
-	options  []document.Node // those of all generators, and then its own
+	id        k8s.ID
+	at        Place
+	behavior  string
+	keys      []*Key
+	isPartial bool            // an env file cannot be read
+	options   []document.Node // those of all generators, and then its own
 }
 
 func (p *parser) readGenerators(root document.Node) {
@@ -31,9 +34,26 @@ func (p *parser) readGenerators(root document.Node) {
 	}
 	for _, n := range items(root, "generators") {
 		p.k.hasGaps = true
-		p.readPlugins(n, (*parser).readOpaque)
+		p.readPlugins(n, (*parser).readGeneratorPlugin)
 	}
 }
+
+// readGeneratorPlugin reads the configuration of a plugin, which is not applied.
+func (p *parser) readGeneratorPlugin(n document.Node) {
+	p.readOpaque(n)
+
+	plugin := k8s.ObjectOf(n)
+	kind := strings.TrimSuffix(plugin.Kind, "Generator")
+	if plugin.APIVersion != "builtin" || !holdsKeys(k8s.ID{Kind: kind}) || !changesEarlier(field(n, "behavior").Text()) {
+		p.report(n, Doubtful, "this generator is not applied; to check its objects, use --render")
+		return
+	}
+
+	target := Selector{ID: k8s.ID{Kind: kind, Namespace: plugin.Namespace, Name: cmp.Or(field(n, "name").Text(), plugin.Name)}, isExact: true}
+	p.addEdit(&Edit{Place: p.placeOf(n), Means: Plugin, Target: target, Node: n})
+}
+
+func changesEarlier(behavior string) bool { return behavior == "merge" || behavior == "replace" }
 
 func (p *parser) readGenerator(root, n document.Node, kind string) {
 	id := k8s.ID{Kind: kind, Namespace: field(n, "namespace").Text(), Name: field(n, "name").Text()}
@@ -41,7 +61,9 @@ func (p *parser) readGenerator(root, n document.Node, kind string) {
 	g.options = []document.Node{field(root, "generatorOptions"), field(n, "options")}
 
 	for _, file := range append(items(n, "envs"), field(n, "env")) {
-		g.keys = append(g.keys, p.variableKeys(file, id)...)
+		keys, isRead := p.variableKeys(file, id)
+		g.keys = append(g.keys, keys...)
+		g.isPartial = g.isPartial || file.IsValid() && !isRead
 	}
 	for _, literal := range items(n, "literals") {
 		name, text, _ := strings.Cut(literal.Text(), "=")
@@ -52,15 +74,20 @@ func (p *parser) readGenerator(root, n document.Node, kind string) {
 		g.keys = append(g.keys, p.fileKey(source, id))
 	}
 
+	for _, same := range grouping.By(g.keys, func(key *Key) string { return key.Name }) {
+		if len(same) > 1 {
+			p.report(n, Invalid, "the generator of %s has the key %q twice", id, same[0].Name)
+		}
+	}
 	p.k.generators = append(p.k.generators, g)
 }
 
 // variableKeys returns the keys in an env file. Such a file often exists only on the deploying machine, and has no configuration,
 // so it is skipped if it cannot be read.
-func (p *parser) variableKeys(entry document.Node, owner k8s.ID) (keys []*Key) {
-	file, err := p.listFile(entry.Text(), Settings)
+func (p *parser) variableKeys(entry document.Node, owner k8s.ID) (keys []*Key, isRead bool) {
+	file, err := p.listFile(entry, entry.Text(), Settings)
 	if err != nil {
-		return nil
+		return nil, false
 	}
 
 	data, _ := p.read(file)
@@ -70,18 +97,23 @@ func (p *parser) variableKeys(entry document.Node, owner k8s.ID) (keys []*Key) {
 			keys = append(keys, &Key{Name: name, Form: Variable, Place: Place{File: file}, Owner: owner, Text: text, section: sectionData})
 		}
 	}
-	return keys
+	return keys, true
 }
 
-// fileKey returns the key for an entry of the form [KEY=]PATH.
-func (p *parser) fileKey(source document.Node, owner k8s.ID) *Key {
+// splitSource returns the parts of an entry of the form [KEY=]PATH.
+func splitSource(source document.Node) (name, path string) {
 	name, path, hasName := strings.Cut(source.Text(), "=")
 	if !hasName {
-		name, path = filepath.Base(name), name
+		return filepath.Base(name), name
 	}
+	return name, path
+}
 
+// fileKey returns the key for an entry of files.
+func (p *parser) fileKey(source document.Node, owner k8s.ID) *Key {
+	name, path := splitSource(source)
 	key := &Key{Name: name, Form: WholeFile, Owner: owner, section: sectionData}
-	file, err := p.listFile(path, Content)
+	file, err := p.listFile(source, path, Content)
 	if err == nil {
 		key.File = file
 		return key
@@ -125,12 +157,11 @@ func unquote(text string) string {
 
 func (e *evaluation) generate(g generator) {
 	found := e.find(g.id)
-	changesEarlier := g.behavior == "merge" || g.behavior == "replace"
 
 	switch {
 	case len(found) > 1:
 		e.report(g.at, Conflict, "%s matches %d objects", g.id, len(found))
-	case len(found) == 1 && !changesEarlier:
+	case len(found) == 1 && !changesEarlier(g.behavior):
 		e.report(g.at, e.refusal(), "%s exists already, so its behavior must be merge or replace", g.id)
 	case len(found) == 1 && g.behavior == "replace":
 		found[0].Edits = nil
@@ -139,16 +170,17 @@ func (e *evaluation) generate(g generator) {
 	case len(found) == 1:
 		e.setKeys(found[0], g.keys)
 	default:
-		if changesEarlier && !e.HasGaps && !slices.ContainsFunc(e.Maps(), mayBeRenamed) {
+		if changesEarlier(g.behavior) && !e.HasGaps && !slices.ContainsFunc(e.Maps(), mayBeRenamed) {
 			e.report(g.at, Invalid, "%s does not exist, so its behavior cannot be %s", g.id, g.behavior)
 		}
 		o := newObject(g.id, g.at)
-		o.IsPartial = g.behavior == "merge"
+		o.version, o.IsPartial = "v1", g.behavior == "merge"
 		e.setKeys(o, g.keys)
 		e.add(o, g.at)
 		found = []*Object{o}
 	}
 
+	found[0].hasUnreadKeys = found[0].hasUnreadKeys || g.isPartial
 	for _, options := range g.options {
 		found[0].addMetadata(options)
 	}
@@ -156,7 +188,7 @@ func (e *evaluation) generate(g generator) {
 
 // refusal returns the kind of a problem that is certain, unless it only follows from an earlier one.
 func (e *evaluation) refusal() ProblemKind {
-	if len(e.Problems) > 0 {
+	if slices.ContainsFunc(e.Problems, func(p *Problem) bool { return p.Kind != Doubtful }) {
 		return Conflict
 	}
 	return Invalid

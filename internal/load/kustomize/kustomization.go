@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/lazy"
+	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
@@ -26,12 +27,13 @@ type Kustomization struct {
 	Opaque []Text
 	// Edits are in the order in which Kustomize applies them.
 	Edits []*Edit
-	// Invalid is set if the file does not parse. Listed then has the paths that its lines mention, and nothing else is known.
+	// Invalid is set if Kustomize cannot decode the file. Listed then has the paths that its lines mention, and nothing else is known.
 	Invalid *Problem
 
 	resources, components []Entry
 	generators            []generator
 	hasGaps               bool // some of its objects cannot be known
+	hasOuterFile          bool // it lists a file outside its directory
 	problems              []*Problem
 }
 
@@ -93,7 +95,7 @@ func (p *parser) parse() {
 	if m.err != nil {
 		p.k.Invalid = fileProblem(p.k.File, Invalid, m.err)
 	} else {
-		p.k.Invalid = p.checkTypes(root)
+		p.k.Invalid = p.checkFields(root)
 	}
 	if p.k.Invalid != nil {
 		data, _ := p.read(file) // parseFile has the error
@@ -114,20 +116,6 @@ func (p *parser) parse() {
 			p.k.Opaque = append(p.k.Opaque, Text{p.file, n})
 		}
 	}
-}
-
-func (p *parser) checkTypes(root document.Node) *Problem {
-	if root.IsValid() && root.Kind() != document.Mapping {
-		return problemAt(p.placeOf(root), Invalid, "a kustomization must be a mapping")
-	}
-
-	lists := []string{"configMapGenerator", "secretGenerator", "patches", "patchesStrategicMerge", "patchesJson6902"}
-	for _, key := range append(resourceKeys(), lists...) {
-		if n := field(root, key); n.IsValid() && n.Kind() != document.Sequence {
-			return problemAt(p.placeOf(n), Invalid, "%s must be a list", key)
-		}
-	}
-	return nil
 }
 
 func resourceKeys() []string { return []string{"resources", "bases", "components"} }
@@ -160,12 +148,29 @@ func (p *parser) list(name string, role Role) (Entry, error) {
 }
 
 // listFile is list for a path that cannot be a directory. It returns the real path.
-func (p *parser) listFile(name string, role Role) (string, error) {
+func (p *parser) listFile(at document.Node, name string, role Role) (string, error) {
 	entry, err := p.list(name, role)
 	if entry.IsDir {
 		return "", errNotRegular
 	}
+	if err == nil {
+		p.doubtOuterFile(at, entry)
+	}
 	return entry.Path, err
+}
+
+// doubtOuterFile reports the first file outside the kustomization's directory. That is no error, because Flux and many scripts
+// turn Kustomize's restriction off.
+func (p *parser) doubtOuterFile(at document.Node, entry Entry) {
+	if entry.IsDir || p.k.hasOuterFile || checkout.Contains(p.k.Dir, entry.Path) {
+		return
+	}
+	p.k.hasOuterFile = true
+	p.report(at, Doubtful, "this file is outside the kustomization's directory, so Kustomize refuses it unless its load restrictor is LoadRestrictionsNone")
+}
+
+func (p *parser) report(at document.Node, kind ProblemKind, format string, args ...any) {
+	p.k.problems = append(p.k.problems, problemAt(p.placeOf(at), kind, format, args...))
 }
 
 // listOptional lists files without which the keys of a build are still known.
@@ -206,6 +211,7 @@ func (p *parser) listResources(nodes []document.Node) (entries []Entry) {
 			continue
 		}
 
+		p.doubtOuterFile(n, entry)
 		entry.at = p.placeOf(n)
 		entries = append(entries, entry)
 	}

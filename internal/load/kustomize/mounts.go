@@ -15,6 +15,7 @@ type Container struct {
 	Name, Image string
 	// Place is that of its entry in the workload's manifest, or else of the workload.
 	Place
+	// IsInit is set if it ends before the others start, which a sidecar among the init containers does not.
 	IsInit bool
 	// Words are its command and its arguments. HasCommand is unset if the image supplies the former.
 	Words      []string
@@ -119,13 +120,14 @@ func (o *Object) containers(referent func(kind, name string) *Object) (all []*Co
 	}
 
 	places := map[string]Place{}
-	for _, n := range items(podSpec(o.Kind, o.Node), "containers") {
+	for _, n := range items(podSpec(o.Kind, o.Node), "initContainers", "containers") {
 		places[k8s.Text(n, "name")] = Place{o.File, n.Span()}
 	}
 
 	for _, list := range []string{"containers", "initContainers"} {
 		for _, value := range listAt(pod, list) {
-			c := &Container{Name: textAt(value, "name"), Image: imageName(textAt(value, "image")), IsInit: list != "containers", Offered: offered}
+			c := &Container{Name: textAt(value, "name"), Image: imageName(textAt(value, "image")), Offered: offered}
+			c.IsInit = list != "containers" && !isSidecar(value)
 			c.Place = cmp.Or(places[c.Name], o.Place)
 			c.Words = grouping.Map(slices.Concat(listAt(value, "command"), listAt(value, "args")), func(word any) string { return textAt(word) })
 			c.HasCommand = len(listAt(value, "command")) > 0

@@ -42,11 +42,13 @@ type Object struct {
 	Containers []*Container
 
 	ids      []k8s.ID // all that it has had, by any of which a generator or patch finds it
+	version  string   // of its API, if that is known
 	keys     map[slot]*Key
 	metadata map[string]any // its labels and annotations
 	workload any            // the value of a workload, with the patches so far
 
 	hasUnknownMounts, hasUnknownCommands bool
+	hasUnreadKeys                        bool // those of an env file that only the deploying machine has
 }
 
 func newObject(id k8s.ID, at Place) *Object {

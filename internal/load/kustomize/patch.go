@@ -67,6 +67,9 @@ func (e *evaluation) targetsOf(edit *Edit) []*Object {
 	id := edit.Target.ID
 	found := e.find(id)
 	switch {
+	case len(found) == 1 && !edit.Target.hasVersionOf(found[0]):
+		e.report(edit.Place, Conflict, "the patch of %s has another apiVersion than that object", id)
+		return nil
 	case len(found) == 1 || !holdsKeys(id):
 	case len(found) > 1:
 		e.report(edit.Place, Conflict, "the patch of %s matches %d objects", id, len(found))
@@ -157,12 +160,12 @@ func pointer(text string) []string {
 
 // operate applies a JSON patch.
 func (e *evaluation) operate(o *Object, edit *Edit) {
-	isApplied := o.HoldsKeys()
+	isRecorded := false
 	for _, op := range edit.Operations() {
-		isApplied = e.spend(1) && e.applyOperation(o, edit, op) && isApplied
-	}
-	if !isApplied {
-		o.Edits = append(o.Edits, edit)
+		isApplied := e.spend(1) && e.applyOperation(o, edit, op) && o.HoldsKeys()
+		if !isApplied && !isRecorded { // at once, because a later step may remove a key that this one has added
+			o.Edits, isRecorded = append(o.Edits, edit), true
+		}
 	}
 }
 
@@ -181,6 +184,8 @@ func (e *evaluation) applyOperation(o *Object, edit *Edit, op Operation) bool {
 		e.rename(o, o.Namespace, op.Value.Text())
 	case isSet && slices.Equal(op.Path, []string{"metadata", "namespace"}):
 		e.rename(o, op.Value.Text(), o.Name)
+	case isSet && slices.Equal(op.Path, []string{"apiVersion"}):
+		o.version = versionIn(op.Value.Text())
 	case op.Path[0] == "metadata" && !isOfKeys(op.From):
 		o.metadata, _ = o.operated(o.metadata, op, op.Path[1:]).(map[string]any)
 	case o.IsWorkload():
@@ -193,8 +198,23 @@ func (e *evaluation) applyOperation(o *Object, edit *Edit, op Operation) bool {
 		e.replaceKeys(o, inlineKeys(edit.File, owner, section, op.Value), func(key *Key) bool { return key.section == section })
 	case isSet:
 		e.setKeys(o, []*Key{inlineKey(edit.File, owner, op.Path[0], op.Path[1], op.Value)})
+	case o.lacks(op.Path[1]):
+		kind := e.refusal()
+		if e.HasGaps { // a remote component may have added it
+			kind = Conflict
+		}
+		e.report(edit.Place, kind, "the patch removes the key %q, which %s does not have", op.Path[1], o.FirstID())
 	default:
 		e.removeKeys(o, func(key *Key) bool { return key.section == op.Path[0] && key.Name == op.Path[1] })
 	}
 	return true
+}
+
+// lacks reports whether nothing that edsctl skips can have given the object a key.
+func (o *Object) lacks(name string) bool {
+	if o.Key(name) != nil || o.IsPartial || o.hasUnreadKeys || len(o.Unapplied()) > 0 {
+		return false
+	}
+	isBlankKey := func(f k8s.Field) bool { return f.Key.Text() == name && isNull(f.Value) }
+	return !slices.ContainsFunc(k8s.Fields(k8s.Child(o.Node, sectionData)), isBlankKey)
 }

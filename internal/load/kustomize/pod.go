@@ -157,19 +157,33 @@ func (o *Object) doubt(path []string) {
 			return step == field || step == "*" || field == "*"
 		})
 	}
-	inContainers := func(field string) bool { return touches(append(PodPath(o.Kind), "containers", "*", field)...) }
+	inContainers := func(field string) bool {
+		return slices.ContainsFunc(o.runningLists(), func(list string) bool { return touches(append(PodPath(o.Kind), list, "*", field)...) })
+	}
 
 	o.hasUnknownMounts = o.hasUnknownMounts || inContainers("volumeMounts") || touches(append(PodPath(o.Kind), "volumes")...)
 	o.hasUnknownCommands = o.hasUnknownCommands || slices.ContainsFunc([]string{"command", "args", "image"}, inContainers)
 	o.HasUnknownLabels = o.HasUnknownLabels || touches("metadata", fieldLabels) || touches("metadata", fieldAnnotations)
 }
 
+func isSidecar(initContainer any) bool { return textAt(initContainer, "restartPolicy") == "Always" }
+
+// runningLists returns the fields of a pod that have containers which keep running.
+func (o *Object) runningLists() []string {
+	if slices.ContainsFunc(listAt(o.workload, append(PodPath(o.Kind), "initContainers")...), isSidecar) {
+		return []string{"containers", "initContainers"}
+	}
+	return []string{"containers"}
+}
+
 // renameImage applies an entry of images.
 func (o *Object) renameImage(entry document.Node) {
-	for i, container := range listAt(o.workload, append(PodPath(o.Kind), "containers")...) {
-		if imageName(textAt(container, "image")) == imageName(field(entry, "name").Text()) {
-			path := append(PodPath(o.Kind), "containers", strconv.Itoa(i), "image")
-			o.workload, _ = operated(o.workload, "replace", path, field(entry, "newName").Text())
+	for _, list := range []string{"containers", "initContainers"} {
+		for i, container := range listAt(o.workload, append(PodPath(o.Kind), list)...) {
+			if imageName(textAt(container, "image")) == imageName(field(entry, "name").Text()) {
+				path := append(PodPath(o.Kind), list, strconv.Itoa(i), "image")
+				o.workload, _ = operated(o.workload, "replace", path, field(entry, "newName").Text())
+			}
 		}
 	}
 }

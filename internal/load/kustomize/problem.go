@@ -27,7 +27,7 @@ type ProblemKind int
 
 // The kinds of problems.
 const (
-	// Invalid is a kustomization that does not parse, has a field of the wrong type, or a generator with the wrong behavior.
+	// Invalid is a kustomization that Kustomize is certain to refuse, such as one with an unknown field.
 	Invalid ProblemKind = iota
 	// Cycle is a kustomization that includes itself.
 	Cycle
@@ -38,6 +38,8 @@ const (
 	Conflict
 	// TooLarge is a build past maxSteps.
 	TooLarge
+	// Doubtful is an entry that Kustomize may accept, but that is not applied or is probably a mistake.
+	Doubtful
 )
 
 func problemAt(at Place, kind ProblemKind, format string, args ...any) *Problem {

@@ -73,7 +73,7 @@ func isInline(n document.Node) bool { return strings.ContainsAny(n.Text(), "\n{"
 // that may change the entry's target in any way.
 func (p *parser) documentsOf(entry, text, path document.Node, role Role) (file string, docs []*document.Document) {
 	unknown := &Edit{Place: p.placeOf(entry), Means: Plugin, Target: selectorOf(field(entry, "target")), Node: entry}
-	if text.IsValid() {
+	if text.Text() != "" {
 		docs, err := text.Embedded(document.YAML, document.Limits{})
 		if err != nil {
 			p.k.problems = append(p.k.problems, fileProblem(p.file, Unreadable, err))
@@ -83,7 +83,7 @@ func (p *parser) documentsOf(entry, text, path document.Node, role Role) (file s
 		return p.file, docs
 	}
 
-	file, err := p.listFile(path.Text(), role)
+	file, err := p.listFile(entry, path.Text(), role)
 	if err != nil {
 		p.reportUnreadable(entry, path.Text(), err)
 		p.addEdit(unknown)
@@ -111,6 +111,11 @@ func (p *parser) readMergePatches(entries []document.Node) {
 }
 
 func (p *parser) readPatch(entry, text, path document.Node) {
+	if text.Text() == "" && path.Text() == "" {
+		p.report(entry, Invalid, "the entry has neither a path nor a patch")
+		return
+	}
+
 	file, docs := p.documentsOf(entry, text, path, Patch)
 	target := field(entry, "target")
 	mayRename := k8s.Value(field(field(entry, "options"), "allowNameChange")) == true
@@ -124,7 +129,7 @@ func (p *parser) readPatch(entry, text, path document.Node) {
 			p.addEdit(&Edit{Place: at, Means: MergePatch, Target: selectorOf(target), Node: doc.Root, mayRename: mayRename})
 		default:
 			for _, o := range k8s.Objects(doc) {
-				p.addEdit(&Edit{Place: at, Means: MergePatch, Target: Selector{ID: o.ID, isExact: true}, Node: o.Node})
+				p.addEdit(&Edit{Place: at, Means: MergePatch, Target: Selector{ID: o.ID, isExact: true, version: wholePattern(versionIn(o.APIVersion))}, Node: o.Node})
 			}
 		}
 	}
@@ -133,7 +138,7 @@ func (p *parser) readPatch(entry, text, path document.Node) {
 // readReplacements reads an entry of replacements, which may name a file with several.
 func (p *parser) readReplacements(entry document.Node) {
 	file, all := p.file, []document.Node{entry}
-	if path := field(entry, "path"); path.IsValid() {
+	if path := field(entry, "path"); path.Text() != "" {
 		var docs []*document.Document
 		file, docs = p.documentsOf(entry, document.Node{}, path, Settings)
 		all = append(k8s.Items(firstRoot(docs)), firstRoot(docs))
@@ -199,7 +204,11 @@ func (p *parser) readOpaque(n document.Node) {
 }
 
 func (p *parser) listPluginFiles(n document.Node) {
-	p.listOptional(append(items(n, "paths", "files", "envs"), field(n, "path"))...)
+	p.listOptional(append(items(n, "paths", "envs"), field(n, "path"))...)
+	for _, source := range items(n, "files") {
+		_, path := splitSource(source)
+		_, _ = p.list(path, Instruction) // only the plugin needs it
+	}
 }
 
 func (p *parser) readTransformer(n document.Node) {

@@ -19,9 +19,9 @@ import (
 // builds has the kustomizations of the project, as one run sees them.
 type builds struct {
 	w       *Workspace
-	inputs  map[string]*input.File // by real path
-	listed  []*input.File          // the same, in their order
-	named   map[string]bool        // the real paths of the arguments, and of the builds that are declared
+	inputs  map[string]*input.File    // by real path
+	listed  []*input.File             // the same, in their order
+	isBase  map[*kustomize.Build]bool // see findBases
 	all     []*kustomize.Build
 	proxies []*BuiltProxy
 	index   *buildkeys.Index
@@ -57,8 +57,8 @@ type keyGroup struct {
 	builds *builds
 	served *servedFiles // nil if Keys has none
 
-	dirs []string // of the builds that no other includes, or else of all
-	// IsDeployed is unset if only builds that others include have the keys, and the user has named none of them.
+	dirs []string // of the builds that are no bases, or else of all
+	// IsDeployed is unset if only bases have the keys.
 	IsDeployed bool
 	// isWhole is set if an input is the kustomization of such a build, which selects all its files.
 	isWhole bool
@@ -78,10 +78,12 @@ func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*inp
 		return b
 	}
 
-	b.listed, b.named = inputs, grouping.Set(append(b.declared(), args...), w.scope.RealPath)
+	b.listed = inputs
 	for _, in := range slices.Backward(inputs) {
 		b.inputs[w.scope.RealPath(in.Name)] = in
 	}
+
+	b.isBase = b.findBases(args)
 	for _, build := range b.all {
 		for _, p := range b.index.Proxies(build) {
 			b.addProxy(build, p)
@@ -90,19 +92,31 @@ func (w *Workspace) findBuilds(ctx context.Context, args []string, inputs []*inp
 	return b
 }
 
-// declared returns the directories of the builds that an environment lists, unless it lists another that includes them.
-func (b *builds) declared() (dirs []string) {
+// findBases returns the builds that are deployed only through those that include them. One that overrides the configuration of
+// another is an environment itself, unless the settings list it together with one that includes it.
+func (b *builds) findBases(args []string) map[*kustomize.Build]bool {
+	isNamed := grouping.Set(args, b.w.scope.RealPath)
+	isPart := map[*kustomize.Build]bool{}
 	projects := b.w.ownProjects()
 	for _, e := range projects.Environments() {
 		paths := projects.PathsOf(e.Name)
-		listed := slices.DeleteFunc(slices.Clone(b.all), func(build *kustomize.Build) bool { return !slices.Contains(paths, build.Dir) })
+		listed := grouping.Where(b.all, func(build *kustomize.Build) bool { return slices.Contains(paths, build.Dir) })
 		for _, build := range listed {
-			if !slices.ContainsFunc(listed, func(other *kustomize.Build) bool { return includes(other, build) }) {
-				dirs = append(dirs, build.Dir)
+			if slices.ContainsFunc(listed, func(other *kustomize.Build) bool { return includes(other, build) }) {
+				isPart[build] = true
+			} else {
+				isNamed[build.Dir] = true
 			}
 		}
 	}
-	return dirs
+
+	isBase := map[*kustomize.Build]bool{}
+	for _, build := range b.all {
+		if build.IsIncluded && !isNamed[build.Dir] && !isNamed[build.File] {
+			isBase[build] = isPart[build] || !b.index.OverridesConfiguration(build)
+		}
+	}
+	return isBase
 }
 
 func includes(outer, inner *kustomize.Build) bool {
@@ -138,7 +152,7 @@ func (b *builds) addProxy(build *kustomize.Build, p buildkeys.Proxy) {
 		b.groups[p.Signature] = &keyGroup{Set: p.Set, builds: b}
 	}
 	b.proxies = append(b.proxies, &BuiltProxy{
-		Dir: b.dirName(build), Object: p.Object, FirstName: p.FirstName, IsIncluded: !b.isDeployed(build),
+		Dir: b.dirName(build), Object: p.Object, FirstName: p.FirstName, IsIncluded: b.isBase[build],
 		build: build, unapplied: p.Unapplied, keyGroup: b.groups[p.Signature],
 	})
 }
@@ -153,10 +167,6 @@ func (b *builds) addToGroup(p *BuiltProxy) {
 		g.dirs = append(g.dirs, p.Dir)
 	}
 	g.isWhole = g.isWhole || b.isInput(p.build)
-}
-
-func (b *builds) isDeployed(build *kustomize.Build) bool {
-	return !build.IsIncluded || b.named[build.Dir] || b.named[build.File]
 }
 
 func (b *builds) isInput(build *kustomize.Build) bool {

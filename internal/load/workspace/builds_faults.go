@@ -37,6 +37,8 @@ type BuildFault struct {
 	// IsUncertain is set if a step before Kustomize may cure it. Missing is then the absolute path of a listed file that does not exist.
 	IsUncertain bool
 	Missing     string
+
+	isRemark bool // its message says all, so a note adds nothing
 }
 
 // BuildFaults returns those of the builds that the inputs select.
@@ -75,12 +77,12 @@ func (b *builds) faults(files []*File) (faults []BuildFault) {
 
 	for _, build := range b.all {
 		isSelected := isSelected[build] || b.isInput(build)
-		own := b.absentBootstraps(build, BuildFault{Dir: b.dirName(build), IsDeployed: b.isDeployed(build)})
+		own := b.absentBootstraps(build, BuildFault{Dir: b.dirName(build), IsDeployed: !b.isBase[build]})
 
 		listsConfiguration := slices.ContainsFunc(build.Listed, func(entry kustomize.Entry) bool { return entry.IsDir && hasConfiguration[entry.Path] })
 		for _, p := range build.Problems {
 			if isSelected && (hasConfiguration[build.Dir] || listsConfiguration) {
-				fault := BuildFault{Dir: b.dirName(build), IsDeployed: true, IsUncertain: !isFatal(p), Missing: p.Missing}
+				fault := BuildFault{Dir: b.dirName(build), IsDeployed: true, IsUncertain: !isFatal(p), Missing: p.Missing, isRemark: p.Kind == kustomize.Doubtful}
 				own = append(own, b.faultAt(p.Place, fault, ruleKustomization, p.Message, "correct it or, if it is a template, exclude it or use --render")...)
 			}
 		}

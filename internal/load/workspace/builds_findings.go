@@ -3,6 +3,7 @@ package workspace
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -31,6 +32,8 @@ func (b *builds) judge(ctx context.Context, files []*File, reports []validate.Re
 	for i, f := range files {
 		if f.group != nil && f.group.IsDeployed {
 			f.group.failAbsentKeys(f, &reports[i])
+		} else if f.group != nil {
+			f.group.dropSuppliedKeys(f, &reports[i])
 		}
 		for _, finding := range reports[i].Findings {
 			if finding.Severity == diag.Error && (f.group == nil || f.group.IsDeployed) {
@@ -86,6 +89,33 @@ func (g *keyGroup) failAbsentKeys(f *File, report *validate.Report) {
 			report.Findings[i] = finding
 		}
 	}
+}
+
+// dropSuppliedKeys excuses the files that a base lacks, and that each of its overlays has. They do not count as unchecked either.
+func (g *keyGroup) dropSuppliedKeys(f *File, report *validate.Report) {
+	supplied := f.missingFiles()
+	if len(supplied) == 0 {
+		return
+	}
+
+	overlays := g.overlays()
+	maps.DeleteFunc(supplied, func(_ findingPlace, file string) bool {
+		return len(overlays) == 0 || slices.ContainsFunc(overlays, func(p *BuiltProxy) bool { return !p.Supplies(file) })
+	})
+
+	report.Findings = slices.DeleteFunc(report.Findings, func(finding diag.Finding) bool { return supplied[placeOfFinding(finding)] != "" })
+	for _, entry := range f.entries() {
+		entry.Problems = grouping.Where(entry.Problems, func(p diag.Problem) bool { return supplied[findingPlace{p.Rule, entry.File, p.Span.Start}] == "" })
+	}
+}
+
+// overlays returns the deployed proxies that are made from a base with these keys.
+func (g *keyGroup) overlays() []*BuiltProxy {
+	bases := grouping.Where(g.builds.proxies, func(p *BuiltProxy) bool { return p.keyGroup == g })
+	return grouping.Where(g.builds.proxies, func(p *BuiltProxy) bool {
+		isBase := func(base *BuiltProxy) bool { return base.FirstName == p.FirstName && includes(p.build, base.build) }
+		return !p.IsIncluded && slices.ContainsFunc(bases, isBase)
+	})
 }
 
 // missingFiles returns the paths that a file references in vain, by the places of their findings.
@@ -153,11 +183,16 @@ func (g *keyGroup) ownErrors(ctx context.Context) map[findingPlace]bool {
 func (b *builds) complete(v *Validation, files []*File) {
 	faults := JoinFaults(b.faults(files))
 	for _, fault := range faults {
-		if fault.IsUncertain {
-			v.Notes.Add(diag.Note{Code: fault.Rule, File: fault.File, At: fault.Span.Start, Text: fault.Message + "; the build is checked without it"})
-		} else {
+		if !fault.IsUncertain {
 			v.Findings = append(v.Findings, fault.Finding)
+			continue
 		}
+
+		note := diag.Note{Code: fault.Rule, File: fault.File, At: fault.Span.Start, Text: fault.Message}
+		if !fault.isRemark {
+			note.Text += "; the build is checked without it"
+		}
+		v.Notes.Add(note)
 	}
 	if len(faults) > 0 {
 		validate.Sort(v.Findings)
