@@ -93,6 +93,7 @@ func TestSubsetsThatAFilterChooses(t *testing.T) {
 		"sound split":         {toBoth, "simulate old --max-failed 0%", exit.OK, note},
 		"broken split":        {toBoth, "simulate new --max-failed 0%", exit.Findings, "25% of requests fail"},
 		"gate":                {toV1, "diff old new --gate strict", exit.Findings, "^REVIEW.*if they select version=v2"},
+		"whole on a subset":   {toV1, "diff old new --gate harm --metadata-match version=v2", exit.Findings, "^FAIL"},
 		"gate on a subset":    {toV1, "diff old new --gate harm --name web --metadata-match version=v2", exit.Findings, "^FAIL: 1 harmful edit[^;]"},
 	} {
 		t.Run(name, func(t *testing.T) {

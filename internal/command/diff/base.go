@@ -43,7 +43,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 	}
 
 	sides, err := revision.Resolve(ctx, revision.Options{
-		Base: base, BaseName: o.base, Paths: paths, IsNarrowed: o.isNarrowed(), Known: o.known,
+		Base: base, BaseName: o.base, Paths: paths, Known: o.known,
 		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
 		Commands: commands, DelayExit: console.DelayExit,
 	})

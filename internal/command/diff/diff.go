@@ -226,15 +226,19 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	progress := console.NewProgress(env, "comparing")
 	options := match.Options{
-		Name: r.name, Profile: r.inputs.Profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
-		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
+		Profile: r.inputs.Profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
+		Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout, ListsAllHosts: slices.ContainsFunc(r.outputs, drawsIdleHosts),
 	}
+	options.Subject, options.Kept = r.subjects()
 	report, err := impact.CompareAll(before, after, options)
 	progress.Finish()
 	// Some checks pass over a cluster that they cannot simulate, so a spent budget must end the run.
 	if err := cmp.Or(r.shared.Budget.Check(0), err); err != nil {
+		return err
+	}
+	if err := r.judgeInOwnPlace(ctx, report, before, after); err != nil {
 		return err
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)

@@ -53,7 +53,7 @@ func (o *gateOptions) resolveLimits(cmd *cobra.Command, env *console.Process) er
 func (r *diffRun) applySettings(env *console.Process, report *result.Report, before, after side.Side) error {
 	o := impact.SettingsOptions{Declared: slices.Sorted(maps.Keys(r.environments)), ChecksAssertions: r.gated(), Name: r.name}
 	if r.checkout != nil {
-		o.Origins, o.IsWhole = r.checkout.Origins, r.isWhole && r.name == ""
+		o.Origins, o.IsWhole = r.checkout.Origins, r.isWhole
 	}
 	if err := impact.ApplySettings(report, before, after, o); err != nil {
 		return exit.UsageError(err)

@@ -26,6 +26,7 @@ import (
 	"github.com/edsctl/edsctl/internal/task/impact"
 	"github.com/edsctl/edsctl/internal/task/impact/files"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
+	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
 
@@ -226,6 +227,32 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 	return sides[0], sides[1], err
 }
 
+// judgeInOwnPlace adds the errors that the new one of two files has under its own bootstrap, if it was compared under another.
+func (r *diffRun) judgeInOwnPlace(ctx context.Context, report *result.Report, before, after side.Side) error {
+	c := r.sides[1].Config
+	file := c.Place.Displaced
+	if file == "" {
+		return nil
+	}
+
+	c.Place = workspace.Place{}
+	ws, err := workspace.Open(ctx, c)
+	if err != nil {
+		return err
+	}
+	var names []string
+	if r.name != "" {
+		names = append(names, r.name)
+	}
+	checked, err := ws.Validate(ctx, []string{file}, names...)
+	if err != nil {
+		return err
+	}
+
+	files.AddOwnErrors(report, before, after, checked.Findings)
+	return nil
+}
+
 // suggestBase adds a hint to the error of an old side that does not exist, because git diff takes a revision in that place.
 func (r *diffRun) suggestBase(err error) error {
 	if r.base != "" || !errors.Is(err, fs.ErrNotExist) {
@@ -286,7 +313,7 @@ func (r *diffRun) openSide(ctx context.Context, s diffSide, unsampled []string) 
 		s.Config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
 	s.Config.Compared, s.Config.Subject = true, r.name
-	s.Config.OmitConfigNotes = r.revision != nil && !r.isNarrowed() // the comparison adds those of changed files
+	s.Config.OmitConfigNotes = r.revision != nil // the comparison adds those of changed files
 
 	opened = side.Side{Path: s.name, Whole: s.whole, Tree: s.Config.Input.Tree}
 	if in := r.inputs.Live[s.name]; in != nil {
@@ -300,10 +327,23 @@ func (r *diffRun) openSide(ctx context.Context, s diffSide, unsampled []string) 
 
 // reviews reports whether the run judges a proposed change, and so has to give an answer for broken or deleted files too.
 func (r *diffRun) reviews() bool {
-	return (r.base != "" || r.gated()) && !r.isNarrowed()
+	return r.base != "" || r.gated() && !r.isNarrowed()
 }
 
-func (o *diffOptions) isNarrowed() bool { return o.scope != scopeAll || o.name != "" }
+// subjects returns what limits the comparison, and what limits its report. A revision and the working tree hold the same things,
+// so they are always compared in full.
+func (o *diffOptions) subjects() (compared, kept match.Subject) {
+	asked := match.Subject{Name: o.name, AssignmentsOnly: o.scope == scopeAssignments}
+	if o.base != "" {
+		return match.Subject{}, asked
+	}
+	return asked, match.Subject{}
+}
+
+func (o *diffOptions) isNarrowed() bool {
+	compared, _ := o.subjects()
+	return compared != match.Subject{}
+}
 
 func (r *diffRun) isEmpty(s side.Side) bool {
 	if len(s.Assignments) > 0 || slices.ContainsFunc(s.Proxies(), (*routing.Proxy).HasRoutes) {

@@ -28,6 +28,14 @@ func (l *subjectLoader) rejectionsIn(inv *workspace.Inventory) map[*deployment.D
 	return inv.BootstrapRejections(l.shared.AsDocumented)
 }
 
+// rejectionsAround is rejectionsIn for the files that use an assignment, but that the user did not name.
+func (l *subjectLoader) rejectionsAround(inv *workspace.Inventory) func(*eds.Resource) *diag.Finding {
+	if !l.hasLimits() {
+		return func(*eds.Resource) *diag.Finding { return nil }
+	}
+	return inv.NeighbourRejections(l.name, l.shared.AsDocumented)
+}
+
 // missedByClusters returns an error if the limits would miss traffic when they check only some assignments.
 func (l *subjectLoader) missedByClusters(inv *workspace.Inventory, simulated []workspace.Assignment) error {
 	if !l.hasLimits() {

@@ -115,12 +115,15 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 		l.gaps.AddNotes(diag.Note{Code: "rps-per-cluster", Text: text})
 	}
 
-	rejections := l.rejectionsIn(inv)
+	rejections, ofNeighbours := l.rejectionsIn(inv), l.rejectionsAround(inv)
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
 			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(l.OptionsFor(&in[i], shared)))
 			s.Obstacle = cmp.Or(in[i].Obstacle(), rejections[in[i].Deployment])
+			if s.Obstacle == nil && client == diag.Envoy {
+				s.Obstacle = ofNeighbours(in[i].Resource)
+			}
 			subjects = append(subjects, s)
 		}
 	}

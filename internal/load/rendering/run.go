@@ -46,7 +46,7 @@ func (s Site) Run(ctx context.Context, commands []Command) Outputs {
 		out := &Output{Name: scheme + c.Name, Environment: c.Environment, Namespace: c.namespace()}
 		data, err := s.run(ctx, c, Timeout)
 		if err != nil {
-			out.err = &Error{out.Name, err}
+			out.err = &Error{Name: out.Name, Err: err}
 		}
 		out.Data = withoutProgress(c.Words[0], data)
 		out.uses = s.Catalog.usedBy(c, out.charts())
@@ -89,6 +89,8 @@ func RunBoth(ctx context.Context, commands []Command, sites [2]Site) (outputs [2
 type Error struct {
 	Name string
 	Err  error
+	// IsFromRename is set if the command fails on a new version that has only renamed its files.
+	IsFromRename bool
 }
 
 func (e *Error) Error() string { return e.Name + ": " + e.Err.Error() }

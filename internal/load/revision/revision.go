@@ -22,8 +22,6 @@ type Options struct {
 	BaseName string // as the user wrote it
 	// Paths are the files, directories and globs to compare. The default is the whole checkout.
 	Paths []string
-	// IsNarrowed is that of workspace.Change.
-	IsNarrowed bool
 	// Known is for the settings of the working tree.
 	Known func() config.Known
 	// Config reads the working tree. Its variables come from EnvFiles and Overrides.
@@ -87,6 +85,7 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 	}
 
 	o.followBase(ctx, changes)
+	o.followExcluded(ctx, changes)
 
 	s := &Sides{Checkout: o.describeCheckout(ctx, changes), Submodules: o.updatedSubmodules(changes)}
 	s.Checkout.Unmerged = unmerged
@@ -107,6 +106,7 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 		if err := o.renderCopies(ctx, s); err != nil {
 			return nil, err
 		}
+		o.markRenamedInputs(ctx, s, changes)
 	}
 
 	return s, o.checkEnvironments(ctx, s.New.Config)
@@ -120,7 +120,7 @@ func (o *Options) configs(ctx context.Context, changes gittree.Changes) (was, no
 	now = o.Config
 	now.ClusterFile = o.Base.Spelling(now.ClusterFile)
 	now.Input.Exclude = func(name string) bool { return o.Config.Input.Exclude(name) || !isTracked(name) }
-	now.Change = &workspace.Change{Old: o.Base, IsUnchanged: isUnchanged, IsNarrowed: o.IsNarrowed}
+	now.Change = &workspace.Change{Old: o.Base, IsUnchanged: isUnchanged}
 	if now.Change.Settings, err = o.newSettings(ctx); err != nil {
 		return was, now, err
 	}

@@ -24,7 +24,6 @@ import (
 type Change struct {
 	Old         input.Tree
 	IsUnchanged func(name string) bool
-	IsNarrowed  bool // to a name or a scope, in which case the sides get no sample values
 	// Settings are those of the working tree. They equal Config.Settings, which are the revision's, unless they link differently.
 	Settings *config.File
 }
@@ -33,6 +32,8 @@ type Change struct {
 type Place struct {
 	Of      string
 	Without []string // the files of both sides, and a directory that belongs to the other one; these have no neighbours
+	// Displaced is the new file if a bootstrap loads it, but it takes the place of the old one.
+	Displaced string
 }
 
 // Inventories is Inventory for the old and the new side of a comparison.
@@ -166,6 +167,10 @@ func (w *Workspace) ChoosePlace(ctx context.Context, older, newer string) (_ Pla
 		return slices.ContainsFunc(s.found, func(f *File) bool { return slices.Contains(f.Followed, name) })
 	}
 	isInProject := func(name string) bool { return !w.projects.Place(name).IsApart }
+	place := Place{Of: older, Without: both}
+	if isLoaded(newer) {
+		place.Displaced = newer
+	}
 	if isLoaded(newer) || !isInProject(older) && isInProject(newer) {
 		s.seekLoaders(older)
 		s.run(ctx)
@@ -173,5 +178,5 @@ func (w *Workspace) ChoosePlace(ctx context.Context, older, newer string) (_ Pla
 			return Place{Of: newer, Without: both}, true
 		}
 	}
-	return Place{Of: older, Without: both}, true
+	return place, true
 }

@@ -18,9 +18,6 @@ import (
 // canFill reports whether some marks of a text may get sample values. Addresses, ports and the node's id cannot affect the
 // assignments in other files. Durations and lb_policy can change their shares, but not their findings.
 func (s *search) canFill(text []byte, marks []placeholder.Mark) bool {
-	if c := s.config.Change; c != nil && c.IsNarrowed {
-		return len(marks) == 0
-	}
 	return !slices.ContainsFunc(marks, func(m placeholder.Mark) bool {
 		isHarmless := m.IsAddress() || m.IsPort() || m.IsNodeID(text) || s.isForFindings && m.IsSetting()
 		return !isHarmless

@@ -66,7 +66,7 @@ func (inv *Inventory) obstacleOf(d *deployment.Deployment) *diag.Finding {
 	return nil
 }
 
-// BootstrapRejections returns, for each proxy among the inputs, the first error for which Envoy rejects its bootstrap, or the
+// BootstrapRejections returns, for each proxy, the first error for which Envoy rejects its bootstrap, or the
 // listeners or routes that this loads. Unlike an obstacle, that error may be in any listener or static cluster.
 func (inv *Inventory) BootstrapRejections(asDocumented bool) map[*deployment.Deployment]*diag.Finding {
 	rejections := map[*deployment.Deployment]*diag.Finding{}
@@ -75,7 +75,11 @@ func (inv *Inventory) BootstrapRejections(asDocumented bool) map[*deployment.Dep
 			continue
 		}
 		f := inv.configs[d.Bootstrap.File]
-		if f == nil || f.Unevaluated() {
+		if f == nil {
+			rejections[d] = inv.selection().rejectionOf(d.Bootstrap, asDocumented)
+			continue
+		}
+		if f.Unevaluated() {
 			continue
 		}
 

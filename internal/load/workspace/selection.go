@@ -23,6 +23,9 @@ type selection struct {
 	responses validate.Responses       // with the CDS files that those clusters are in
 	misshapen Misshapen
 	place     string // see Place.Of
+
+	bootstraps map[*eds.Bootstrap]*File // the neighbour that has each
+	users      map[definition][]user    // of each assignment
 }
 
 // newSelection selects the subjects among some unlinked inputs, and the files that they reference.
@@ -30,6 +33,7 @@ func newSelection(files, subjects, neighbours []*File) *selection {
 	s := &selection{
 		holders: map[string]*File{}, proxies: map[*eds.Bootstrap]*File{}, replaced: map[*File]bool{}, outside: unselectedAmong(files, neighbours),
 		resources: map[*eds.Resource]bool{}, broken: map[*eds.Cluster]bool{}, misshapen: misshapenIn(neighbours),
+		bootstraps: map[*eds.Bootstrap]*File{}, users: map[definition][]user{},
 	}
 
 	byInput := referencedFiles(files)
@@ -79,6 +83,9 @@ func (s *selection) distribute(files, neighbours []*File, subject string) {
 	for _, neighbour := range neighbours {
 		s.responses.Add(neighbour.Resources, neighbour.simulationOptions())
 		s.moveFrom(neighbour)
+		for _, b := range neighbour.Bootstraps() {
+			s.bootstraps[b] = neighbour
+		}
 	}
 
 	sources := neighboursByDeployment(neighbours)

@@ -125,6 +125,9 @@ func (s *selection) setAside(r *eds.Resource, in *File) (notes diag.Notes) {
 	forEnvoy := !coverage.OnlyGRPC(options.Clients)
 	isRejected := forEnvoy && rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects)
 	s.broken[cluster] = cluster.Unreadable || isRejected
+	if forEnvoy {
+		s.addUser(r, judged, faults)
+	}
 	cluster.FromFlag = true
 	entry.Problems = slices.DeleteFunc(slices.Clone(entry.Problems), func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" })
 

@@ -84,6 +84,16 @@ func (t fieldTable) add(section, keyword, entry string) {
 // or the clusters of a route.
 func Selects(field protoreflect.FieldDescriptor) bool { return table().selects[field.FullName()] }
 
+// SelectsByName is Selects for a field of which only the name is known.
+func SelectsByName(name string) bool {
+	for field := range table().selects {
+		if string(field.Name()) == name {
+			return true
+		}
+	}
+	return false
+}
+
 func shortName(name protoreflect.FullName) string { return strings.TrimPrefix(string(name), "envoy.") }
 
 // Field returns the class of a field in a message that is itself of class outer. Start with Modelled at a bootstrap,

@@ -101,6 +101,17 @@ func idOfBreach(b standing.Breach) breachID {
 	return id
 }
 
+// isAboutName reports whether a breach may be about the assignment that the user has named, if any.
+func (p *placement) isAboutName(b standing.Breach) bool {
+	switch {
+	case p.Name == "":
+		return true
+	case b.Resource == nil: // nothing matches the pattern
+		return b.Pattern == p.Name || strings.Contains(b.Pattern, "*")
+	}
+	return b.Resource.HasName(p.Name)
+}
+
 // brokenAssertions returns a result for each breach that the old side lacks. Ignore comments do not count, because the change could
 // add one.
 func (p *placement) brokenAssertions(before, after side.Side) (results []*result.Result, _ error) {
@@ -122,7 +133,7 @@ func (p *placement) brokenAssertions(before, after side.Side) (results []*result
 	isOld := grouping.Set(was, idOfBreach)
 	for _, b := range now {
 		id := idOfBreach(b)
-		isCompared := !after.Unnamed[id.file] && (p.Name == "" || b.Resource.HasName(p.Name))
+		isCompared := !after.Unnamed[id.file] && p.isAboutName(b)
 		id.file = cmp.Or(p.origins[id.file], id.file)
 		if finding := after.Workspace.FindingOf(b); isCompared && !isOld[id] && finding.Severity >= diag.Warning {
 			results = append(results, p.resultOf(b, finding))

@@ -81,6 +81,7 @@ func compareSides(before, after side.Side, o match.Options) (*result.Report, err
 
 	c.Report.Notes = append(clientNotes(c), c.Report.Notes...)
 	dropUnnamed(c)
+	applySubject(c, inRoutes, inFiles)
 	hideSecretSummaries(c)
 	return &c.Report, nil
 }

@@ -65,7 +65,9 @@ func retiredCommand(name string, failure *rendering.Error) *result.Result {
 	u := result.Uncompared{Field: result.ReasonUnrendered, Text: "its old command fails on the new version: " + failure.Err.Error(), File: name}
 	const advice = "check that the new command renders what you intend, or that none is needed"
 	r := u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "", advice)
-	r.Reasons[0].Level = result.Fail // or a change could escape every limit and assertion under --gate harm
+	if !failure.IsFromRename {
+		r.Reasons[0].Level = result.Fail // or a change could escape every limit and assertion under --gate harm
+	}
 	return r
 }
 

@@ -158,7 +158,7 @@ func (c *Comparer) judgeUpdate(r *result.Result, u *update) error {
 	case c.ComparesAll() && u.routes != nil:
 		u.subsets = c.subsetUseOf(u)
 		u.applySubsets(r)
-		if !u.routes.areLent && u.routes.now.FilterChoosesAll() {
+		if u.selectsSubsets() && !u.routes.areLent && u.routes.now.FilterChoosesAll() {
 			measure.DoubtSubsets(r, result.CheckFilter, func(*diff.Traffic) bool { return measure.LacksOnlySubset(u.New) })
 		}
 	}

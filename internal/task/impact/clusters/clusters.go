@@ -45,7 +45,7 @@ func (c *Comparer) CompareClusters() error {
 	newKey := func(r *eds.Resource) pairing.Key { return clusterKey(c.New, r) }
 	for _, p := range match.ByKeys(c.Old.Clusters, c.New.Clusters, oldKey, newKey) {
 		either := cmp.Or(p.New, p.Old)
-		if !c.IsNamed(either.ClusterName()) {
+		if c.Name != "" && !c.IsNamed(either.ClusterName()) {
 			continue
 		}
 

@@ -42,7 +42,7 @@ func (c *Comparer) movesToServer(old *eds.Resource) bool {
 	if successor == nil || !isFromFile {
 		return false
 	}
-	if c.Checkout == nil || !c.ComparesAll() || c.Checkout.Touches(old.File) {
+	if c.Checkout == nil || c.Checkout.Touches(old.File) {
 		return false
 	}
 

@@ -1,9 +1,7 @@
 package clusters
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -64,17 +62,11 @@ func (c *Comparer) reviewLostCDS(r *result.Result, u *update) {
 	}
 
 	file := u.Old.Cluster.File
-	if !c.isDeletedFromCheckout(file) && !losesCDSFile(c.ProxiesOf(u.Old), file) {
+	if !losesCDSFile(c.ProxiesOf(u.Old), file) {
 		return
 	}
 	change := result.Uncompared{Field: result.ReasonMissingFile, Text: "is gone, but had the cluster of " + r.Name, File: file, InOld: true}
 	c.Add(change.ReviewWith(file, file+" "+change.Text, "the proxies still get that cluster", ""))
-}
-
-// isDeletedFromCheckout is false between two directories, of which the second may be meant to have only the assignments.
-func (c *Comparer) isDeletedFromCheckout(file string) bool {
-	_, err := c.New.Tree.Stat(file)
-	return c.Checkout != nil && errors.Is(err, fs.ErrNotExist)
 }
 
 // losesCDSFile reports whether a proxy loaded a file, and now names a CDS file that is not found.

@@ -28,6 +28,25 @@ func (c *Comparer) reportErrors(r *result.Result, p result.FilePair, errors []ma
 	}
 }
 
+// ReportNewErrors is what a narrowed comparison takes from Compare: it reports the new errors that isWanted selects. A file that
+// the old side may just not include has none.
+func (c *Comparer) ReportNewErrors(isWanted func(diag.Client, *diag.Finding) bool) {
+	for _, p := range c.Files.Changed {
+		hasOldVersion := p.Old != nil || c.BothWhole() || c.HasServedSide()
+		if !hasOldVersion || !match.CanValidate(p) {
+			continue
+		}
+
+		r := result.New(p.New.Name, "", p.New.Name)
+		for _, e := range c.Errors[p.New]().Errors {
+			if e.Age == match.AgeNew && isWanted(e.Client, &e.Finding) {
+				c.addRejection(r, p, e.Client, &e.Finding, result.Fail)
+			}
+		}
+		c.Add(r)
+	}
+}
+
 // CodeClientMessage is the code of the notes that quote a client's own words for a rejection.
 const CodeClientMessage = "client-message"
 

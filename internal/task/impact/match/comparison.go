@@ -59,7 +59,7 @@ func PairSides(before, after side.Side, o Options) *Comparison {
 		Compared:         Ledger{},
 		ComparedFlows:    map[route.FlowID]bool{},
 		Rejections:       map[ReportedError]bool{},
-		named:            clustersBehind(o.Name, before, after),
+		named:            clustersBehind(o.Asked().Name, before, after),
 		bothShowClusters: !hasOnlyAssignments(before) && !hasOnlyAssignments(after),
 		finders:          map[*eds.Resource]*eds.Finder{},
 	}

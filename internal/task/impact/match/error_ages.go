@@ -49,7 +49,7 @@ type FileErrors struct {
 	mayLoad bool
 }
 
-// ErrorTable finds the errors of each changed file once. It does so on first use, because a comparison of one name needs few of them.
+// ErrorTable finds the errors of each changed file once. It does so on first use.
 type ErrorTable map[*workspace.File]func() FileErrors
 
 func (c *Comparison) findErrors(p result.FilePair) (file FileErrors) {

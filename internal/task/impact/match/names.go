@@ -33,8 +33,8 @@ func CheckName(before, after side.Side, name string) error {
 	return suggest.NoSuchName(name, workspace.NamesOf(workspace.ResourcesOf(slices.Concat(before.Files, after.Files))...))
 }
 
-// IsNamed reports whether the comparison is about a cluster, or about a member of it.
-func (c *Comparison) IsNamed(cluster string) bool { return c.Name == "" || c.named[cluster] }
+// IsNamed reports whether the user asks about a cluster, or about a member of it.
+func (c *Comparison) IsNamed(cluster string) bool { return c.named == nil || c.named[cluster] }
 
 // clustersBehind returns the clusters that a name selects on any side, and the aggregate clusters over them.
 func clustersBehind(name string, sides ...side.Side) map[string]bool {
@@ -63,9 +63,7 @@ func clustersBehind(name string, sides ...side.Side) map[string]bool {
 
 // ShowsNamedClusters reports whether a named cluster that only one side has was added or removed. A name also serves to compare
 // a whole configuration with mere EDS files.
-func (c *Comparison) ShowsNamedClusters() bool {
-	return c.bothShowClusters || c.Checkout != nil && len(c.Updates) == 0
-}
+func (c *Comparison) ShowsNamedClusters() bool { return c.bothShowClusters }
 
 func isDumpedWithoutEndpoints(r *eds.Resource) bool {
 	return slices.ContainsFunc(r.ProxyState(), func(p diag.Problem) bool { return p.Rule == admindump.DumpWithoutEndpoints })

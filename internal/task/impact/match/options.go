@@ -13,10 +13,11 @@ import (
 
 // Options apply to both sides of a comparison.
 type Options struct {
-	Name string // if set, only the assignments and clusters with this name, and the routes to them, are compared
-	// AssignmentsOnly limits the comparison to assignments, their clusters and what routes choose between clusters.
-	AssignmentsOnly bool
-	Profile         workspace.Profile
+	// Subject limits what is compared, for sides that may hold different things.
+	Subject
+	// Kept limits what is reported of a comparison of everything.
+	Kept    Subject
+	Profile workspace.Profile
 	// Simulation returns the options for an assignment, which may be nil, and Routing those for routes.
 	Simulation func(*workspace.Assignment) *simulate.Options
 	Routing    *simulate.Options
@@ -44,8 +45,18 @@ type Options struct {
 	Generated bool              // the sides are what istiod sends to one proxy
 }
 
+// Subject is the part of a configuration that the user asks about. The zero value stands for all of it.
+type Subject struct {
+	Name string // if set, only the assignments and clusters with this name, and the routes to them
+	// AssignmentsOnly limits it to assignments, their clusters and what routes choose between clusters.
+	AssignmentsOnly bool
+}
+
 // ComparesAll reports whether no option limits the comparison.
-func (o Options) ComparesAll() bool { return o.Name == "" && !o.AssignmentsOnly }
+func (o Options) ComparesAll() bool { return o.Subject == Subject{} }
+
+// Asked returns the subject, whether it limits the comparison or the report.
+func (o Options) Asked() Subject { return cmp.Or(o.Subject, o.Kept) }
 
 // Checkout is what git knows about a change, and how to report the files of it that need rendering.
 type Checkout struct {

@@ -59,7 +59,7 @@ const (
 	//
 	// REVIEW: an assignment moves from a file that Envoy loads to one that nothing loads.
 	//
-	// REVIEW: in a narrowed comparison, the CDS file with the cluster is gone.
+	// REVIEW: in a narrowed comparison without `--base`, the CDS file with the cluster is gone.
 	//
 	// REVIEW: a new EDS or RDS file is missing, but so are all the others in its directory, so another program
 	// probably generates them.
@@ -105,6 +105,7 @@ const (
 	// REVIEW: a chart, its values or a kustomization changed. Pass `--render` so that the gate can see the effect.
 	//
 	// FAIL with `--base`: you change or remove the `render` command of an environment, and the old one fails on the new files.
+	// It is a REVIEW if you have only renamed the command's files.
 	ReasonUnrendered = "unrendered"
 	// REVIEW: a configuration or rendering changed, and one of its versions cannot be parsed.
 	ReasonUnparsed = "unparsed"

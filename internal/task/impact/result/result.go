@@ -57,6 +57,7 @@ type circumstances struct {
 	TakesFrom    []FileLine // where those routes are on the new side
 	Destinations string     // the old and the new action of a route, such as "blue -> green"
 	Hides        []FileLine // the matches of the routes that a ReasonShadowed is about
+	HidesNamed   bool       // one of those routes led to the cluster that the user asks about
 	// IsCanaryStep is set for each client whose shift needs only a limit on the load.
 	IsCanaryStep [len(diag.Clients)]bool
 	// ReviewedShift is set if a shift of any size needs review instead of failing.

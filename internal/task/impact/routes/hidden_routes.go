@@ -116,6 +116,7 @@ func (c *chainComparison) describeHiding(hidden []hiddenRoute) *result.Result {
 	for _, h := range hidden {
 		names = append(names, routeName(h.New)+" ("+actionOf(h.Old)+")")
 		r.Hides = append(r.Hides, c.RecordLines(h.New.at.Field("match")))
+		r.HidesNamed = r.HidesNamed || c.leadsToNamed(*h.Old)
 	}
 	noun := "route"
 	if len(names) > 1 {

@@ -133,7 +133,7 @@ func (c *Comparer) CompareProxies() error {
 	wasRequested, isRequested := match.RequestedRoutes(c.Old), match.RequestedRoutes(c.New)
 	for _, p := range c.Proxies {
 		isOneSided := p.Old == nil || p.New == nil
-		if c.IsUntouched(p, c.effects) || isOneSided && c.Name != "" && c.Checkout == nil {
+		if c.IsUntouched(p, c.effects) || isOneSided && c.Name != "" {
 			continue
 		}
 		if c.ComparesAll() {

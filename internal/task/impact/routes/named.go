@@ -5,6 +5,8 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+
+	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
 
 // concerns reports whether the comparison is about any of some nodes, which may be missing. With a name, it is only about those
@@ -16,6 +18,34 @@ func (c *Comparer) concerns(nodes ...node) bool {
 // concernsListener is concerns for a listener, which may be nil.
 func (c *Comparer) concernsListener(l *listener) bool {
 	return c.Name == "" || l != nil && slices.ContainsFunc(l.chains, func(ch *chain) bool { return c.leadsToNamed(ch.node()) })
+}
+
+// NamedRouting lists the listeners, filter chains, route configurations, virtual hosts and routes of a side that lead to the named
+// cluster. It passes each name that their results can have, with the file that holds them.
+func (c *Comparer) NamedRouting(s *side.Index, add func(name, file string)) {
+	var walk func(n node)
+	walk = func(n node) {
+		add(n.alias, n.at.File)
+		for _, child := range n.children() {
+			if c.leadsToNamed(*child) {
+				walk(*child)
+			}
+		}
+	}
+
+	for _, p := range s.AllProxies {
+		for _, l := range listenersOf(s, p) {
+			for _, ch := range l.chains {
+				if !c.leadsToNamed(ch.node()) {
+					continue
+				}
+				add(l.name, l.at.File)
+				add(ch.alias, ch.at.File)
+				add(ch.config.GetName(), ch.routes.File)
+				walk(ch.node())
+			}
+		}
+	}
 }
 
 func (c *Comparer) leadsToNamed(n node) bool {

@@ -1,0 +1,32 @@
+package files
+
+import (
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/baseline"
+	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// AddOwnErrors fails a new file for the errors that it has only under its own bootstrap. own are its findings there. The sides
+// were compared under the bootstrap of the old file, and that comparison has judged whatever either file has there.
+func AddOwnErrors(report *result.Report, before, after side.Side, own []diag.Finding) {
+	errors := grouping.Where(own, func(f diag.Finding) bool { return f.Severity == diag.Error })
+	for _, s := range []side.Side{before, after} {
+		for _, root := range s.Roots() {
+			errors = baseline.Introduced(s.Workspace.Findings(root), errors, s.Text, after.Text)
+		}
+	}
+
+	for _, f := range errors {
+		message, hint := wordsOf(after, &result.Warning{Finding: f})
+		text := "under its own bootstrap, " + message
+		at := diff.Change{Kind: result.KindFile, Field: f.Rule, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
+
+		r := result.New(f.File, "", f.File, at)
+		r.Fail(f.Rule, at, "%s [%s]", text, f.Rule)
+		r.Reasons[0].Display.Advice = hint
+		report.Results = append(report.Results, r)
+	}
+}
