@@ -21,8 +21,7 @@
 //     and gRPC.
 //  6. The result has one of three forms:
 //     - Findings: validate.go, findings.go, assertions.go and names.go.
-//     - Resources to simulate or compare: inventory.go, assignment.go, proxies.go, copies.go and file_kind.go.
-//       scopes*.go gives a comparison each declared environment by itself.
+//     - Resources to simulate or compare: inventory.go, assignment.go, proxies.go, copies.go, file_kind.go and scopes*.go.
 //     - Files to edit: editable*.go and uses.go.
 //
 // The remaining files make the notes and errors that go with a result: config_notes.go, pairs.go, path_errors.go, settings.go,
