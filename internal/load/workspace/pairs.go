@@ -17,9 +17,15 @@ type Pair struct {
 	deployment.Evidence
 }
 
-// Pairs returns those that have a checked file.
+// Pairs returns those that have a checked file, also inside builds and renderings.
 func (v *Validation) Pairs() (pairs []Pair) {
-	isChecked := grouping.Set(withFollowed(v.linked), func(name string) string { return name })
+	isChecked := map[string]bool{}
+	for _, f := range v.linked {
+		for _, name := range withFollowed([]*File{f}) {
+			isChecked[name] = isChecked[name] || f.group == nil || f.group.selects(name)
+		}
+	}
+
 	add := func(asker, answer, kind, name string, evidence deployment.Evidence) {
 		if asker != answer && (isChecked[asker] || isChecked[answer]) {
 			evidence.IsNew = false

@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/coverage"
@@ -136,7 +135,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, parts[0].unused, w.skippedAssignmentNotes(files), unreadRoutesNotes(files))
 	out.Notes = append(out.Notes, parts[0].leftOut.notes(parts[0].files, "")...)
-	out.linked = append(grouping.Where(files, func(f *File) bool { return f.group != nil && f.group.served != nil }), parts[0].files...)
+	out.linked = files
 	parts[0].builds.complete(out, files)
 	w.addEnvironments(out, files)
 	out.KnownNames = known
