@@ -41,12 +41,13 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 		waiting = w.findWaiting(all, slices.Concat(files, neighbours))
 	}
 	meant := clustersByTitle(unasked, waiting)
+	isLoadedByFlag := grouping.Set(w.clusterFiles, func(f eds.FollowedFile) string { return AbsPath(f.Name) })
 	for _, d := range directories {
 		maps.Copy(meant, w.clustersByOwnName(d, written[d.path], waiting))
 		if a, cluster := d.findRename(written[d.path], waiting.byDirectory[d.path], w.config.Input.Tree); a != nil {
 			meant[a] = cluster
 		}
-		d.checkCopies()
+		d.checkCopies(isLoadedByFlag)
 	}
 	for a, cluster := range meant {
 		reportUnused(a, cluster)
@@ -178,11 +179,12 @@ func reportUnused(a, c *eds.Resource) {
 	})
 }
 
-// checkCopies reports the assignments that have the name of another file, and differ from the assignment in that file.
-func (d directory) checkCopies() {
+// checkCopies reports the assignments that have the name of another file, and differ from the assignment in that file. A file that a
+// reference loads has no rivals. isLoadedByFlag has the absolute paths of those to which Config.ClusterFile leads.
+func (d directory) checkCopies(isLoadedByFlag map[string]bool) {
 	var assignments []*eds.Resource
 	for _, f := range d.files {
-		if !f.isLoadedByNeighbour() && !slices.ContainsFunc(f.Resources, readsPath) {
+		if !f.isLoadedByNeighbour() && !isLoadedByFlag[AbsPath(f.Name)] {
 			assignments = append(assignments, separateAssignments(f.writtenResources())...)
 		}
 	}

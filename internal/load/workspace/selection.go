@@ -181,9 +181,11 @@ func neighboursByDeployment(neighbours []*File) map[*deployment.Deployment]strin
 	return names
 }
 
-// ownDeployments returns the deployment of each resource and Config of a linked file. Some may be nil.
+// ownDeployments returns the deployment of each resource and Config of a linked file. Some may be nil. A spare assignment is checked
+// with its cluster, but is no part of that proxy.
 func (f *File) ownDeployments() []*deployment.Deployment {
-	return append(grouping.Map(f.Resources, f.Deployments.Of), grouping.Map(f.Configs, f.Deployments.OfConfig)...)
+	deployed := slices.DeleteFunc(slices.Clone(f.Resources), f.Deployments.IsSpare)
+	return append(grouping.Map(deployed, f.Deployments.Of), grouping.Map(f.Configs, f.Deployments.OfConfig)...)
 }
 
 // hasContext reports whether the cluster or the bootstrap of a file's resource is not among the inputs.
