@@ -24,6 +24,7 @@ func IsForGRPC(config *routev3.RouteConfiguration, d *deployment.Deployment, cli
 	var users []*deployment.Chain
 	if d != nil {
 		users = keep(d.Chains(), func(c *deployment.Chain) bool { return c.Config == config && c.Listener != nil })
+		users = slices.Concat(users, d.ChainsOf(config))
 	}
 
 	if len(users) == 0 {

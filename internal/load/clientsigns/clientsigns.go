@@ -8,8 +8,10 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -59,8 +61,8 @@ func (s *Signs) AddGRPC(f File) {
 	}
 }
 
-// Find examines the unlinked files of one directory.
-func Find(files []File) *Signs {
+// Find examines the unlinked files of one directory. requests are those that have been planned for them, if any.
+func Find(files []File, requests []deployment.Request) *Signs {
 	s := &Signs{}
 	for _, f := range files {
 		if len(f.Bootstraps()) > 0 || f.IsBootstrapTemplate {
@@ -83,7 +85,7 @@ func Find(files []File) *Signs {
 		s.Envoy = findEnvoyCluster(files, routed)
 		s.routed = assignmentNames(files, routed)
 	case s.AreMixed():
-		chains := apiChains(files)
+		chains := apiChains(files, requests)
 		s.routed = assignmentNames(files, routedClusters(files, chains))
 		s.routing = map[string]bool{}
 		for _, c := range chains {
@@ -137,27 +139,48 @@ func findEnvoyCluster(files []File, routed map[string]deployment.Usage) string {
 
 // allChains has every route of some files, because a misspelt name may have detached it from its listener.
 func allChains(files []File) (chains []*deployment.Chain) {
-	unlinked := func(string) *eds.RouteConfig { return nil }
 	for _, f := range files {
 		chains = append(chains, deployment.Chains(f.Listeners(), f.RouteConfigs(), unlinked)...)
 	}
 	return chains
 }
 
-// apiChains returns the API listeners of some files, with their routes.
-func apiChains(files []File) []*deployment.Chain {
+// apiChains returns the API listeners of some files, and all versions of the routes that they ask for, except those that are paired
+// only with other listeners.
+func apiChains(files []File, requests []deployment.Request) []*deployment.Chain {
 	var listeners []eds.Listener
-	routes := map[string]*eds.RouteConfig{}
+	var routes []eds.RouteConfig
 	for _, f := range files {
 		listeners = append(listeners, f.Listeners()...)
-		for _, c := range f.RouteConfigs() {
-			routes[c.Message.GetName()] = &c
-		}
+		routes = append(routes, f.RouteConfigs()...)
+	}
+	listeners = grouping.Where(listeners, func(l eds.Listener) bool { return isGRPCListener(l.Message) })
+
+	isPaired, isForGRPC := map[proto.Message]bool{}, map[proto.Message]bool{}
+	for _, r := range requests {
+		isPaired[r.Routes.Message] = true
+		isForGRPC[r.Routes.Message] = isForGRPC[r.Routes.Message] || isGRPCListener(r.Listener.Message.(*listenerv3.Listener))
 	}
 
-	listeners = slices.DeleteFunc(listeners, func(l eds.Listener) bool { return l.Message.GetApiListener() == nil || isEnvoyListener(l.Message) })
-	return deployment.Chains(listeners, nil, func(name string) *eds.RouteConfig { return routes[name] })
+	chains := deployment.Chains(listeners, nil, unlinked)
+	isRequested := map[string]bool{}
+	for _, c := range chains {
+		if rds := c.HTTP.GetRds(); rds != nil {
+			isRequested[rds.GetRouteConfigName()] = true
+		}
+	}
+	routes = grouping.Where(routes, func(rc eds.RouteConfig) bool {
+		return isForGRPC[rc.Message] || !isPaired[rc.Message] && isRequested[rc.Message.GetName()]
+	})
+	return append(chains, deployment.Chains(nil, routes, unlinked)...)
 }
+
+func isGRPCListener(l *listenerv3.Listener) bool {
+	return l.GetApiListener() != nil && !isEnvoyListener(l)
+}
+
+// unlinked finds the routes of no listener.
+func unlinked(string) *eds.RouteConfig { return nil }
 
 // routedClusters returns the clusters that some chains lead to, also through the aggregate clusters of some files.
 func routedClusters(files []File, chains []*deployment.Chain) map[string]deployment.Usage {

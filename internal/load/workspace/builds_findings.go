@@ -167,7 +167,7 @@ func (g *keyGroup) ownErrors(ctx context.Context) map[findingPlace]bool {
 
 	g.loaded.ownErrors = map[findingPlace]bool{}
 	s, files := g.read(ctx, func(key *buildkeys.Key) bool { return key.IsConfiguration }, true)
-	s.w.chooseClients(files, nil, nil)
+	s.w.chooseClients(files, nil, nil, nil)
 	for _, f := range files {
 		Link([]*File{f})
 		for _, finding := range s.w.Findings(f) {

@@ -76,7 +76,7 @@ func (g *keyGroup) load(ctx context.Context) *loadedGroup {
 	for _, f := range files {
 		oneCircle[f.Name] = 0
 	}
-	s.w.chooseClients(files, nil, oneCircle)
+	s.w.chooseClients(files, nil, oneCircle, nil)
 	g.link(files)
 	s.w.checkNames(files, nil)
 

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/load/clientsigns"
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/internal/read/skim"
@@ -23,7 +24,7 @@ func (w *Workspace) ChooseClient(f *File) {
 		return
 	}
 
-	w.chooseClients([]*File{f}, nil, nil)
+	w.chooseClients([]*File{f}, nil, nil, nil)
 	for _, r := range f.Resources {
 		if r.Bootstrap != nil && readsPath(r) { // from WithClustersFor
 			f.addClients(w.config.ProfileFor(r.Bootstrap.File).Validation.Clients)
@@ -55,7 +56,7 @@ const maxExamples = 10
 
 // chooseClients gives each unlinked file for which no client was chosen the client of the files that it is linked with or lies beside. A file that a bootstrap
 // loads gets the bootstrap's client, beside any that was chosen for it.
-func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]int) {
+func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]int, requests []deployment.Request) {
 	all := slices.Concat(files, neighbours)
 	loaded := map[string][]diag.Client{} // with the clients of the bootstraps
 	for _, f := range all {
@@ -85,7 +86,7 @@ func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]
 				continue
 			}
 			if signs == nil {
-				signs = w.signsOfDirectory(dir, members)
+				signs = w.signsOfDirectory(dir, members, requests)
 			}
 			if !f.Profile.HasDefaultClient && !signs.AreMixed() {
 				continue
@@ -156,18 +157,18 @@ func (w *Workspace) isInTree(f *File) bool {
 }
 
 // signsOfDirectory examines a directory once. known are those of its files that have been read.
-func (w *Workspace) signsOfDirectory(dir string, known []*File) *clientsigns.Signs {
+func (w *Workspace) signsOfDirectory(dir string, known []*File, requests []deployment.Request) *clientsigns.Signs {
 	if signs, isExamined := w.clientSigns.Load(dir); isExamined {
 		return signs.(*clientsigns.Signs)
 	}
 
-	signs := clientsigns.Find(grouping.Map(known, (*File).forSigns))
+	signs := clientsigns.Find(grouping.Map(known, (*File).forSigns), requests)
 	switch {
 	case w.config.External[known[0].Name] != nil: // a live source was asked as Envoy
 		signs.Envoy = known[0].Name
 	case w.isInTree(known[0]) && (!signs.HasProxy || signs.APIListener != ""):
 		if others := w.readSiblings(known, signs.APIListener != ""); len(others) > 0 {
-			signs = clientsigns.Find(grouping.Map(slices.Concat(known, others), (*File).forSigns))
+			signs = clientsigns.Find(grouping.Map(slices.Concat(known, others), (*File).forSigns), requests)
 		}
 	}
 	w.clientSigns.Store(dir, signs)

@@ -43,7 +43,7 @@ func (w *Workspace) link(inputs, neighbours []*File, s *search, earlier *plan.Re
 
 	planned := planFor(all, settings)
 	w.recordMembers(planned.Members)
-	w.chooseClients(inputs, neighbours, planned.Circles)
+	w.chooseClients(inputs, neighbours, planned.Circles, planned.Links().Requests)
 	applyLinks(all, planned)
 	return planned
 }

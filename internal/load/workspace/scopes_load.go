@@ -114,7 +114,7 @@ func (s *Scope) link(w *Workspace, files []*File) []*File {
 
 	inputs := deployment.Inputs{Identify: w.identify, InSettings: w.projects.InSettings}
 	planned := planFor(files, plan.Settings{Locate: locate, IsOneScope: true, IsNew: w.isAdded, Inputs: inputs})
-	w.chooseClients(files, nil, oneCircle)
+	w.chooseClients(files, nil, oneCircle, planned.Links().Requests)
 	applyLinks(files, planned)
 	w.checkNames(files, nil)
 	return files
