@@ -227,8 +227,14 @@ func (c *composite) send(t Target) error {
 
 // missing reports whether the client is known not to have the cluster.
 func (c *composite) missing(u *upstream) bool {
-	isUnlisted := c.set.Complete() && !c.mayBeElsewhere(u)
+	isUnlisted := c.set.Complete() && !c.mayBeElsewhere(u) && !c.isAmbiguous(u)
 	return u.resource == nil && (isUnlisted || c.clientLacks(u))
+}
+
+// isAmbiguous reports whether the set gives no cluster for a name because it has several.
+func (c *composite) isAmbiguous(u *upstream) bool {
+	set, ok := c.set.(interface{ FindsCluster(name string) bool })
+	return ok && u.resource == nil && set.FindsCluster(u.name)
 }
 
 // clientLacks reports whether the clusters are those of a running client, which says that it cannot use this one.
@@ -249,6 +255,8 @@ func (c *composite) unknown(u *upstream) string {
 		return ""
 	case r == nil && c.mayBeElsewhere(u):
 		return "its Service or subset is not in the input; requests to it fail unless a chart, a patch or other files define it"
+	case c.isAmbiguous(u):
+		return "several files define the cluster; name the one that is deployed with these routes, or declare the environments"
 	case r == nil:
 		return "the cluster is not in the input; add its CDS file or use a config dump"
 	case r.Kind() == eds.KindWarming:

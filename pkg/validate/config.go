@@ -168,9 +168,25 @@ func checkConfig(c *lint.Context, config *eds.Config, clusters map[string]bool, 
 	}
 	slices.SortFunc(lost, comparePaths)
 	if config.Message != nil && !config.Inactive {
-		lint.Config(c, config.Message, clusters, func(p diag.Problem) {
+		lintInEachView(c, config.Message, clusters, func(p diag.Problem) {
 			if !follows(p.Path, lost) {
 				add(p, false)
+			}
+		})
+	}
+}
+
+// lintInEachView is lint.Config with each cluster that the names in a message can mean. A later view adds only new problems.
+func lintInEachView(c *lint.Context, m proto.Message, clusters map[string]bool, report func(diag.Problem)) {
+	type identity struct{ rule, path, message string }
+	firstViews := map[identity]*deployment.Deployment{}
+
+	for _, view := range c.Deployment.ViewsOf(m) {
+		lint.Config(c.In(view), m, clusters, func(p diag.Problem) {
+			id := identity{p.Rule, p.Path.String(), p.Message}
+			if first, isKnown := firstViews[id]; !isKnown || first == view {
+				firstViews[id] = view
+				report(p)
 			}
 		})
 	}

@@ -48,6 +48,16 @@ func Config(c *Context, m proto.Message, clusters map[string]bool, report func(d
 	k.walk(m, at)
 }
 
+// In returns the context with another deployment.
+func (c *Context) In(d *deployment.Deployment) *Context {
+	if d == c.Deployment {
+		return c
+	}
+	other := new(*c)
+	other.Deployment, other.isCDSMissing = d, nil
+	return other
+}
+
 // clusterExtensions checks the typed configurations in a cluster, such as TLS and HTTP options.
 func clusterExtensions(c *Context, report func(diag.Problem)) {
 	hasCluster := c.Cluster != nil && c.Cluster.Message != nil

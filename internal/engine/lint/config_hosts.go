@@ -31,7 +31,7 @@ import (
 const ruleNoHosts = "destination-without-hosts"
 
 // hasHosts reports a reference to a cluster that can never have a host.
-func (k configCheck) hasHosts(name string, at diag.Path) {
+func (k configCheck) hasHosts(name string, at diag.Path, routes proto.Message) {
 	cluster := k.c.clusterNamed(name)
 	if cluster == nil {
 		return
@@ -41,7 +41,11 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 		empty = !slices.ContainsFunc(members, func(member string) bool { return !k.c.listsNoHosts(member) })
 	}
 	if empty && !isBlackHole(name) {
-		k.reportFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
+		p := problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name)
+		if target := k.c.Deployment.Assignment(name); target != nil {
+			p = k.c.withPairing(p, target, routes)
+		}
+		k.reportFailures(p)
 	}
 }
 
@@ -108,7 +112,7 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	if r.isSpare {
 		return
 	}
-	r.hasHosts(name, at)
+	r.hasHosts(name, at, r.routes())
 	target := r.c.Deployment.Assignment(name)
 	if r.emptySubsets == nil || target == nil || coverage.LacksValueIn(r.c.Resource, "metadata_match") {
 		return

@@ -99,7 +99,7 @@ func (k configCheck) references(v envoyapi.Visit) {
 			k.clusterExists(ref, lookup)
 		}
 		if ref.Use != clusterref.Health {
-			k.hasHosts(ref.Cluster, ref.Path)
+			k.hasHosts(ref.Cluster, ref.Path, k.inListener)
 		}
 		if ref.Use == clusterref.GRPCService && sendsGRPCOverHTTP1(k.c.clusterNamed(ref.Cluster)) {
 			p := problemf(ruleNeedsHTTP2, ref.Path, "cluster %q uses HTTP/1.1 for these calls, but a gRPC server needs HTTP/2", ref.Cluster)

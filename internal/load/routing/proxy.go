@@ -92,7 +92,7 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 	if rejection != nil && (undecoded || !o.Force) {
 		split.Verdict = &rejection.Verdict
 	}
-	if p.Bootstrap == nil && p.Complete() && slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return p.Assignment(t.Cluster) == nil }) {
+	if p.Bootstrap == nil && slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return p.Lacks(t.Cluster) }) {
 		split.Notes.Add(diag.Note{Code: "no-bootstrap", Text: "the bootstrap is not in the input, and is assumed not to define the clusters that the CDS response lacks"})
 	}
 	result, err := simulate.FromSplit(split, client, o)

@@ -28,9 +28,11 @@ type Deployment struct {
 
 	// reached has the clusters that its routes were paired with. One is nil if several are equally likely.
 	reached map[string]*eds.Resource
+	tied    map[string][]*eds.Resource // those several
 	// served has the route configurations that its listeners were paired with.
 	served map[string]*eds.RouteConfig
 
+	suppliers  []*Deployment // see Links.Suppliers
 	aggregates []*eds.Cluster
 	routing    routing
 	whole      *Deployment // that this one was narrowed from, or nil
@@ -68,10 +70,14 @@ func (d *Deployment) BorrowStatic(b *eds.Bootstrap) {
 	}
 }
 
-// Complete reports whether the input has every cluster of the proxy. One CDS response counts, because a server has to list
+// Complete reports whether the input has every cluster of the proxy. A CDS response counts, because a server has to list
 // every cluster in it. d may be nil.
 func (d *Deployment) Complete() bool {
-	return d != nil && !cmp.Or(d.whole, d).isFiltered && (d.bootstrapIsComplete() || d.cdsResponses == 1)
+	if d == nil || cmp.Or(d.whole, d).isFiltered {
+		return false
+	}
+	hasResponse := func(p *Deployment) bool { return p.cdsResponses > 0 }
+	return d.bootstrapIsComplete() || hasResponse(d) || slices.ContainsFunc(d.suppliers, hasResponse)
 }
 
 func (d *Deployment) bootstrapIsComplete() bool {

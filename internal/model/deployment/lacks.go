@@ -1,6 +1,10 @@
 package deployment
 
-import "github.com/edsctl/edsctl/pkg/eds"
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
 
 // ShowsAllClusters reports whether a bootstrap has every cluster of its proxy, or loads it from a file that could be read. b may be nil.
 func ShowsAllClusters(b *eds.Bootstrap) bool { return b != nil && (!b.HasCDS || b.CDSClusters != nil) }
@@ -9,8 +13,12 @@ func ShowsAllClusters(b *eds.Bootstrap) bool { return b != nil && (!b.HasCDS || 
 func (d *Deployment) Lacks(cluster string) bool { return d.Complete() && !d.FindsCluster(cluster) }
 
 // FindsCluster reports whether the input has a cluster of that name for the deployment. A name that several files define is
-// ambiguous, but not missing.
+// ambiguous, but not missing. d may be nil.
 func (d *Deployment) FindsCluster(name string) bool {
+	if d == nil {
+		return false
+	}
 	_, isReached := d.reached[name]
-	return d.Assignment(name) != nil || isReached && !d.ClientLacks(name)
+	isSupplied := slices.ContainsFunc(d.suppliers, func(supplier *Deployment) bool { return supplier.clusters[name] != nil })
+	return d.Assignment(name) != nil || (isReached || isSupplied) && !d.ClientLacks(name)
 }

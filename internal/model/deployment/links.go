@@ -73,6 +73,8 @@ type Links struct {
 	Homes    map[proto.Message]Home
 	// HomesOfEmpty places the files without any resource, such as an empty CDS response.
 	HomesOfEmpty map[string]Group
+	// Suppliers has, for a group, the others with served clusters that it could have had, if no other proxy had been there first.
+	Suppliers map[Group][]Group
 	// HasServedListeners has the proxies whose listeners from a server are in the input.
 	HasServedListeners map[*eds.Bootstrap]bool
 	// Replaced has the messages that every environment which lists them replaces.

@@ -33,7 +33,9 @@ func (s *Set) Narrow(files ...*eds.File) *Set {
 	copies := map[*Deployment]*Deployment{}
 	for _, d := range s.Deployments {
 		if used[d] {
-			copies[d] = d.withRouting(routing)
+			listeners := grouping.Where(d.listeners, func(l eds.Listener) bool { return routing[l.Message] })
+			routes := grouping.Where(d.routes, func(rc eds.RouteConfig) bool { return routing[rc.Message] })
+			copies[d] = d.withRouting(listeners, routes)
 			narrow.Deployments = append(narrow.Deployments, copies[d])
 		}
 	}
@@ -45,12 +47,11 @@ func (s *Set) Narrow(files ...*eds.File) *Set {
 	return narrow
 }
 
-func (d *Deployment) withRouting(kept map[proto.Message]bool) *Deployment {
+func (d *Deployment) withRouting(listeners []eds.Listener, routes []eds.RouteConfig) *Deployment {
 	return &Deployment{
 		File: d.File, Bootstrap: d.Bootstrap, set: d.set, clusters: d.clusters, aggregates: d.aggregates,
 		retired: d.retired, dumped: d.dumped, cdsResponses: d.cdsResponses, whole: d, reached: d.reached, served: d.served,
-		listeners: grouping.Where(d.listeners, func(l eds.Listener) bool { return kept[l.Message] }),
-		routes:    grouping.Where(d.routes, func(rc eds.RouteConfig) bool { return kept[rc.Message] }),
+		tied: d.tied, suppliers: d.suppliers, listeners: listeners, routes: routes,
 	}
 }
 

@@ -117,6 +117,8 @@ func balanceAlike(a, b *eds.Bootstrap) bool {
 type candidate struct {
 	*use
 	evidence Evidence
+	// isForOther is set if the cluster belongs to another proxy with the same routes.
+	isForOther bool
 }
 
 // compare puts the better candidate first. What a reference leads to comes before what the user has selected.
@@ -124,7 +126,8 @@ func (s *Set) compare(a, b candidate) int {
 	drawbacks := func(c candidate) []bool {
 		isUnselected := s.inputs.Unselected
 		return []bool{
-			s.links.Replaced[c.resource.Assignment], c.evidence.Origin > Reference, isUnselected[c.resource.File], isUnselected[c.Cluster.Cluster.File],
+			s.links.Replaced[c.resource.Assignment], c.isForOther, c.evidence.Origin > Reference,
+			isUnselected[c.resource.File], isUnselected[c.Cluster.Cluster.File],
 			c.evidence.Origin > Declared, c.evidence.Origin > Nearest, c.evidence.IsNew,
 		}
 	}
@@ -139,20 +142,26 @@ func (s *Set) compare(a, b candidate) int {
 	})
 }
 
-// choose returns the resource of the best candidate. If several are equally good, it returns their cluster without hosts, or nil if
-// they have different ones.
-func (s *Set) choose(candidates []candidate) *eds.Resource {
+// choose returns the resource of the best candidate, or one for each cluster if several are equally good. A cluster with several
+// such assignments stands there without hosts.
+func (s *Set) choose(candidates []candidate) []*eds.Resource {
 	best := slices.MinFunc(candidates, s.compare)
-	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c candidate) bool { return s.compare(c, best) > 0 })
+	candidates = grouping.Where(candidates, func(c candidate) bool { return s.compare(c, best) == 0 })
 
-	first := candidates[0]
-	switch {
-	case !slices.ContainsFunc(candidates, func(c candidate) bool { return c.first != first.first }):
-		return first.resource
-	case !slices.ContainsFunc(candidates, func(c candidate) bool { return c.Cluster != first.Cluster }):
-		return first.Cluster
+	areOneUse := func(some []candidate) bool {
+		return grouping.Every(some, func(c candidate) bool { return c.first == some[0].first })
 	}
-	return nil
+	if areOneUse(candidates) {
+		return []*eds.Resource{candidates[0].resource}
+	}
+
+	byCluster := grouping.By(candidates, func(c candidate) *eds.Resource { return c.Cluster })
+	return grouping.Map(byCluster, func(own []candidate) *eds.Resource {
+		if areOneUse(own) {
+			return own[0].resource
+		}
+		return own[0].Cluster
+	})
 }
 
 // withHosts returns the resource that stands for a cluster in its own deployment.
@@ -161,7 +170,10 @@ func (s *Set) withHosts(r *eds.Resource) *eds.Resource {
 	if len(uses) == 0 {
 		return r
 	}
-	return cmp.Or(s.choose(grouping.Map(uses, func(u *use) candidate { return candidate{u, u.Evidence} })), r)
+	if chosen := s.choose(grouping.Map(uses, func(u *use) candidate { return candidate{use: u, evidence: u.Evidence} })); len(chosen) == 1 {
+		return chosen[0]
+	}
+	return r
 }
 
 // addReaches tells each deployment which clusters of other files its routes lead to, and with which hosts.
@@ -175,20 +187,47 @@ func (s *Set) addReaches() {
 	for _, u := range s.uses {
 		u.owner = s.Of(u.resource)
 		for _, reach := range u.Routes {
-			for _, d := range s.holders[reach.Message] {
+			holders := s.holders[reach.Message]
+			isOfHolder := u.Cluster.Bootstrap != nil && slices.Contains(holders, u.owner)
+			for i, d := range holders {
+				if i > 0 && !d.canReceive(u, reach) {
+					continue
+				}
 				t := target{d, u.resource.ClusterName()}
 				targets = append(targets, t)
-				candidates[t] = append(candidates[t], candidate{u, reach.Evidence})
+				candidates[t] = append(candidates[t], candidate{u, reach.Evidence, isOfHolder && d != u.owner})
 			}
 		}
 	}
 
 	for _, t := range grouping.Distinct(targets) {
-		r := s.choose(candidates[t])
-		t.from.reached[t.cluster] = r
-		if r != nil && r.IsAggregate() && !slices.Contains(t.from.aggregates, r.Cluster) {
-			t.from.aggregates = append(t.from.aggregates, r.Cluster)
-		}
+		t.from.reach(t.cluster, s.choose(candidates[t]))
+	}
+}
+
+// canReceive reports whether a proxy that requests some routes can get a cluster to which they were led.
+func (d *Deployment) canReceive(u *use, reach Reach) bool {
+	own := d.clusters[u.resource.ClusterName()]
+	switch {
+	case u.owner == d:
+		return true
+	case own != nil && own.Bootstrap != nil:
+		return !reach.IsInferred() // an environment can replace a file that the bootstrap loads
+	}
+	return !ShowsAllClusters(d.Bootstrap)
+}
+
+// reach records the clusters that a name may mean.
+func (d *Deployment) reach(name string, clusters []*eds.Resource) {
+	if len(clusters) > 1 {
+		d.reached[name], d.tied[name] = nil, clusters
+		return
+	}
+
+	r := clusters[0]
+	d.reached[name] = r
+	if r.IsAggregate() && !slices.Contains(d.aggregates, r.Cluster) {
+		d.aggregates = append(d.aggregates, r.Cluster)
 	}
 }
 

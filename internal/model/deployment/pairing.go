@@ -75,7 +75,7 @@ func (d *Deployment) follows(r *eds.Resource) bool {
 }
 
 // ChecksAtRoute reports whether the routes of a chain are validated against the hosts of an assignment. That takes a listener, a
-// file that is reported, and a cluster that has only this assignment.
+// file that is reported, and a view in which the cluster has only this assignment.
 func (d *Deployment) ChecksAtRoute(c *Chain, r *eds.Resource) bool {
 	routes := c.Parts[len(c.Parts)-1]
 	holders := d.set.holders[routes.Message]
@@ -83,7 +83,9 @@ func (d *Deployment) ChecksAtRoute(c *Chain, r *eds.Resource) bool {
 	if !hasListener || len(holders) == 0 || d.set.inputs.Unselected[routes.File] {
 		return false
 	}
-	return holders[0].follows(r) && holders[0].Meets(routes.Message, r)
+	return slices.ContainsFunc(holders[0].ViewsOf(routes.Message), func(view *Deployment) bool {
+		return view.follows(r) && view.Meets(routes.Message, view.Assignment(r.ClusterName()))
+	})
 }
 
 // Meets reports whether a listener or route configuration of this deployment is deployed together with an assignment. d may be nil.

@@ -13,6 +13,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/custombuild"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -40,6 +41,7 @@ type Set struct {
 	clusterNames    map[string]bool
 	hasUnreadRoutes map[string]bool // by file; see losesValueOfRoute
 
+	views    *sync.Map // the result of ViewsOf for each Part
 	managers func() managerIndex
 	lenders  func() lenderIndex // see BorrowRoutes; may be nil
 	kept     func() *Set        // see KeepRoutes; may be nil
@@ -58,7 +60,7 @@ func Link(files []*eds.File, links Links, inputs Inputs) *Set {
 		byCluster: map[proto.Message][]*use{}, byHosts: map[hostsKey]*use{}, replaced: map[*eds.Resource][]*eds.Resource{},
 		asides: map[*eds.Resource]*use{}, asidesByFile: map[string][]Aside{},
 		groups: map[Group]*Deployment{}, byFile: map[string]Group{}, holders: map[proto.Message][]*Deployment{},
-		clusterNames: map[string]bool{}, hasUnreadRoutes: map[string]bool{},
+		clusterNames: map[string]bool{}, hasUnreadRoutes: map[string]bool{}, views: &sync.Map{},
 	}
 
 	maps.Copy(s.byFile, links.HomesOfEmpty)
@@ -69,6 +71,7 @@ func Link(files []*eds.File, links Links, inputs Inputs) *Set {
 	for _, f := range files {
 		s.addFile(f)
 	}
+	s.addSuppliers()
 	s.addRequests()
 	s.addReaches()
 	s.addAsides()
@@ -84,6 +87,12 @@ func (s *Set) addReceivers(f *eds.File) {
 			r.Dumped = s.links.Homes[r.Cluster.Message].Receiver
 			cmp.Or(r.NamedBy, r).Dumped = r.Dumped
 		}
+	}
+}
+
+func (s *Set) addSuppliers() {
+	for g, d := range s.groups {
+		d.suppliers = grouping.Map(s.links.Suppliers[g], func(supplier Group) *Deployment { return s.groups[supplier] })
 	}
 }
 
@@ -254,6 +263,7 @@ func (s *Set) deployment(m proto.Message, b *eds.Bootstrap, file string) *Deploy
 	d := &Deployment{
 		File: file, Bootstrap: g.Bootstrap, set: s, hasServedListeners: s.links.HasServedListeners[g.Bootstrap],
 		clusters: map[string]*eds.Resource{}, reached: map[string]*eds.Resource{}, served: map[string]*eds.RouteConfig{},
+		tied: map[string][]*eds.Resource{},
 	}
 	if g.Bootstrap != nil {
 		d.File = g.Bootstrap.File

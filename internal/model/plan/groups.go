@@ -27,6 +27,7 @@ type grouper struct {
 	routesOf   map[*item][]*item // of each listener
 	requesters map[*item][]*item // the reverse
 	targets    map[*item]claims
+	linksOf    map[*item][][]link // of each listener or routes, by the name of the cluster
 }
 
 // claims says what some names mean. Those of hostsKind are the names of clusters as routes use them.
@@ -53,7 +54,8 @@ func (x *index) group(all pairs, links *deployment.Links) {
 		}
 	}
 
-	for _, u := range x.unitsOf(clusterKind) {
+	clusters := x.unitsOf(clusterKind)
+	for _, u := range clusters {
 		g.place(u.items, u.receivers)
 	}
 
@@ -82,6 +84,7 @@ func (x *index) group(all pairs, links *deployment.Links) {
 		g.placeRoutes(r, withListeners)
 	}
 
+	links.Suppliers = g.findSuppliers(clusters, grouping.Where(ofKind(x.items, listenerKind, routesKind), (*item).isServed))
 	links.Homes, links.HasServedListeners, links.HomesOfEmpty = g.homes, hasServedListeners, map[string]deployment.Group{}
 	for _, file := range x.empty {
 		at := x.positionOf(file)
@@ -93,6 +96,7 @@ func newGrouper(all pairs) *grouper {
 	g := &grouper{
 		homes: map[proto.Message]deployment.Home{}, claims: map[deployment.Group]claims{},
 		routesOf: map[*item][]*item{}, requesters: map[*item][]*item{}, targets: map[*item]claims{},
+		linksOf: map[*item][][]link{},
 	}
 	for _, r := range all.preferredRequests() {
 		if !slices.ContainsFunc(g.routesOf[r.listener], func(other *item) bool { return other.name == r.routes.name }) {
@@ -103,6 +107,7 @@ func newGrouper(all pairs) *grouper {
 
 	for _, links := range grouping.By(all.links, func(l link) want { return wantOf(l.routes, l.cluster) }) {
 		routes := links[0].routes
+		g.linksOf[routes] = append(g.linksOf[routes], links)
 		if g.targets[routes] == nil {
 			g.targets[routes] = claims{}
 		}
@@ -177,10 +182,11 @@ func directoryGroup(at *position) deployment.Group {
 	return deployment.Group{Key: at.directory + "/\x00" + at.namespace}
 }
 
-// placeRoutes prefers the only proxy that requests some routes, and then the one with the listeners of their directory.
+// placeRoutes prefers the only proxy that requests some routes, unless they would lose a cluster there, and then the one with the
+// listeners of their directory.
 func (g *grouper) placeRoutes(routes *item, withListeners map[string]deployment.Group) {
 	preferred := grouping.Distinct(grouping.Map(g.requesters[routes], g.groupOf))
-	if len(preferred) > 1 {
+	if len(preferred) != 1 || g.wouldLoseCluster(routes, g.requesters[routes][0].home) {
 		preferred = nil
 	}
 	beside, hasListeners := withListeners[routes.at.directory]
@@ -191,6 +197,54 @@ func (g *grouper) placeRoutes(routes *item, withListeners map[string]deployment.
 	joined := g.place([]*item{routes}, nil, preferred...)
 	isRequested := len(preferred) > 0 && joined == preferred[0] && joined != beside && joined != g.defaultGroup(routes.at)
 	g.homes[routes.message] = deployment.Home{Group: joined, IsRequested: isRequested}
+}
+
+// wouldLoseCluster reports whether some routes lead to a served cluster that a proxy, which may be nil, cannot receive.
+func (g *grouper) wouldLoseCluster(routes, proxy *item) bool {
+	return proxy != nil && slices.ContainsFunc(g.linksOf[routes], func(links []link) bool {
+		isServed := slices.ContainsFunc(links, func(l link) bool { return l.cluster.isServed() })
+		hasOwn := slices.ContainsFunc(links, func(l link) bool { return l.cluster.home == proxy })
+		return isServed && (hasOwn || !proxy.asksClusters)
+	})
+}
+
+// findSuppliers returns deployment.Links.Suppliers. A bootstrap could have had the clusters that it is nearest to, and the served
+// listeners and routes outside any bootstrap those of their defaultGroup.
+func (g *grouper) findSuppliers(clusters []unit, senders []*item) map[deployment.Group][]deployment.Group {
+	suppliers := map[deployment.Group][]deployment.Group{}
+	isKnown := map[[2]deployment.Group]bool{}
+	add := func(to deployment.Group, cluster *item) {
+		from := g.groupOf(cluster)
+		if ends := [2]deployment.Group{to, from}; from != to && !isKnown[ends] {
+			isKnown[ends] = true
+			suppliers[to] = append(suppliers[to], from)
+		}
+	}
+
+	for _, u := range clusters {
+		for _, proxy := range u.receivers {
+			add(deployment.Group{Bootstrap: proxy.bootstrap}, u.items[0])
+		}
+	}
+
+	beside := map[deployment.Group][]*item{}
+	for _, c := range g.oneOfEachPlace(grouping.Map(clusters, func(u unit) *item { return u.items[0] })) {
+		beside[g.defaultGroup(c.at)] = append(beside[g.defaultGroup(c.at)], c)
+	}
+	for _, sender := range g.oneOfEachPlace(senders) {
+		for _, c := range beside[g.defaultGroup(sender.at)] {
+			if home := g.groupOf(sender); home.Bootstrap == nil && canPair(sender, c) && mayShareEnvironment(sender, c) {
+				add(home, c)
+			}
+		}
+	}
+	return suppliers
+}
+
+// oneOfEachPlace returns the first of some served items that each group has from each defaultGroup.
+func (g *grouper) oneOfEachPlace(items []*item) []*item {
+	places := grouping.By(items, func(i *item) [2]deployment.Group { return [2]deployment.Group{g.groupOf(i), g.defaultGroup(i.at)} })
+	return grouping.Map(places, func(same []*item) *item { return same[0] })
 }
 
 func (g *grouper) groupOf(i *item) deployment.Group {

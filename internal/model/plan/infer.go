@@ -175,12 +175,14 @@ func (n *inference) pairRoutes(senders, clusters []*item, name string) {
 
 	// A bootstrap's own routes go with all the hosts of its own cluster.
 	reached, hasRoutes := map[*item][]pair{}, map[*item]bool{}
-	receivers := map[*item][]*item{} // the proxies of each sender that lack the cluster
+	takesServed := map[*item]bool{} // the senders with a proxy that asks a server for the cluster
+	isUnowned := map[*item]bool{}   // those of them that any proxy may get
 	for _, sender := range senders {
 		for _, proxy := range n.proxiesOf(sender) {
 			switch own := n.ownCluster[ownedName{proxy, name}]; {
 			case proxy == nil, own == nil && proxy.asksClusters:
-				receivers[sender] = append(receivers[sender], proxy)
+				takesServed[sender] = true
+				isUnowned[sender] = isUnowned[sender] || proxy == nil
 			case own == nil:
 			case sender.home == proxy:
 				hasRoutes[own] = true
@@ -194,21 +196,30 @@ func (n *inference) pairRoutes(senders, clusters []*item, name string) {
 
 	canReceive := func(sender, cluster *item) bool {
 		if cluster.home == nil {
-			return true
+			return takesServed[sender] || !hasNearerOwn(reached[sender], cluster)
 		}
 		asksForSender := cluster.home.asksListeners && !sender.isAPIListener
 		if sender.kind == clusterKind {
 			asksForSender = cluster.home.asksClusters
 		}
-		return asksForSender && slices.Contains(receivers[sender], nil)
+		return asksForSender && isUnowned[sender]
 	}
-	askers := grouping.Where(senders, func(sender *item) bool { return len(receivers[sender]) > 0 })
+
+	// Served routes keep the served clusters, even if no proxy that asks for those routes can receive them.
+	askers := grouping.Where(senders, func(sender *item) bool { return takesServed[sender] || sender.isServed() })
 	m := matching{askers: askers, answers: clusters, allows: canReceive, isSettled: hasRoutes}
 	for _, p := range m.run(n.lost, n.withDoubts) {
 		reached[p.asker] = append(reached[p.asker], p)
 	}
 
 	n.pairRoutesWithHosts(grouping.Where(senders, func(sender *item) bool { return len(reached[sender]) > 0 }), clusters, reached)
+}
+
+// hasNearerOwn reports whether one of the pairs of some routes with the cluster of a proxy is nearer than a served cluster would be.
+func hasNearerOwn(own []pair, served *item) bool {
+	return slices.ContainsFunc(own, func(p pair) bool {
+		return nearnessOf(p.asker.at, p.answer.at).compare(nearnessOf(p.asker.at, served.at)) > 0
+	})
 }
 
 func (n *inference) addLinks(sender, cluster *item) {

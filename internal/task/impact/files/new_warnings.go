@@ -106,6 +106,7 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 		isHarmful := subscription.IsCutOff(f) || isUnshownOutage(&f) || !match.IncludesEnvoy(match.ClientsOfFiles(p)) && harmsGRPC(&f)
 		isInNewBuild := c.New.Workspace.IsBuild() && !c.Old.Workspace.IsBuild()
 		isHarmful = isHarmful || isInNewBuild && f.FailsRequests && f.Severity == diag.Error
+		isHarmful = isHarmful || f.FailsRequests && routesToTie(p.New, f.File)
 		warnings = append(warnings, result.Warning{Finding: f, About: resourceOf(p.New, &f), Harmful: isHarmful})
 	}
 	return warnings
@@ -124,6 +125,14 @@ func (c *Comparer) formerRoots(p result.FilePair) []*workspace.File {
 // isUnshownOutage reports whether validate fails a finding as an outage, and the traffic does not show those failures.
 func isUnshownOutage(f *diag.Finding) bool {
 	return f.FailsRequests && (!result.IsLossRule(f.Rule) || isEmptySubset(f))
+}
+
+// routesToTie reports whether the routes in one of the files of an input name a cluster that has equally likely namesakes. Their
+// requests are not traced, so only a finding shows that they fail.
+func routesToTie(input *workspace.File, file string) bool {
+	return slices.ContainsFunc(input.Configs, func(c *eds.Config) bool {
+		return c.Entry.File == file && input.Deployments.OfConfig(c).HasTie(c.Message)
+	})
 }
 
 // harmsGRPC reports the errors for which no rejection stands: gRPC has no verdict on a text that cannot be parsed, and grpc-go

@@ -218,7 +218,7 @@ func (c *chainComparison) reviewUnknownClusters(r *result.Result, added node) {
 		return
 	}
 	for _, t := range added.Flow.Split(diag.Envoy, p.Runtime, p.Options).Targets {
-		if t.Cluster != "" && p.Assignment(t.Cluster) == nil {
+		if t.Cluster != "" && p.Lacks(t.Cluster) {
 			problem := fmt.Sprintf(": the new route sends requests to the unknown cluster %q", t.Cluster)
 			c.Notef("cluster-missing", "%s%s", r.Name, problem)
 			reason := result.NewReason(result.ReasonUnknownCluster, r.Name, r.Changes[0], result.TheSubject+problem)
