@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"path/filepath"
 
@@ -51,15 +50,11 @@ func serves(ctx context.Context, envoy, dir, bootstrap string, c gatecases.Case)
 		return false, err
 	}
 
-	hosts := &http.Server{ReadHeaderTimeout: patience, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
-	defer func() { _ = hosts.Close() }() // nothing depends on it any more
-	for _, socket := range []string{"1.sock", "2.sock"} {
-		l, err := net.Listen("unix", filepath.Join(dir, socket))
-		if err != nil {
-			return false, err
-		}
-		go func() { _ = hosts.Serve(l) }() // it ends with Close
+	stopHosts, err := startHosts(dir, "1.sock", "2.sock")
+	if err != nil {
+		return false, err
 	}
+	defer stopHosts()
 
 	p, err := startProxy(ctx, envoy, dir)
 	switch {

@@ -39,6 +39,21 @@ func startProxy(ctx context.Context, envoy, dir string) (*proxy, error) {
 	return p, nil
 }
 
+// startHosts answers every request to some Unix sockets of a folder with status 200.
+func startHosts(dir string, sockets ...string) (stop func(), _ error) {
+	hosts := &http.Server{ReadHeaderTimeout: patience, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
+	stop = func() { _ = hosts.Close() } // nothing depends on it any more
+	for _, socket := range sockets {
+		l, err := net.Listen("unix", filepath.Join(dir, socket))
+		if err != nil {
+			stop()
+			return nil, err
+		}
+		go func() { _ = hosts.Serve(l) }() // it ends with Close
+	}
+	return stop, nil
+}
+
 // page returns a page of the admin interface, or "" while there is none.
 func (p *proxy) page(ctx context.Context, path string) string {
 	if p.Admin() == "" {

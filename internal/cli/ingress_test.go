@@ -101,7 +101,7 @@ func TestIngressCauses(t *testing.T) {
 		"healthy":              {nil, 0, "no cause found after checking 1 route"},
 		"routes in use":        {[]string{"route_config_name: main", "route_config_name: retired"}, 1, `cluster "gone"`},
 		"scoped routes":        {[]string{"rds: {route_config_name: main, config_source: {ads: {}}}", "scoped_routes: {name: s}"}, 1, `cluster "gone"`},
-		"maintenance page":     {[]string{"status: 500", "status: 503"}, 0, "responds with 503"},
+		"maintenance page":     {[]string{"status: 500", "status: 503"}, 0, "after checking 2 routes"},
 		"a user's agent":       {[]string{"direct_response: {status: 500}", "route: {cluster: agent}", "pass_through_mode: false", "pass_through_mode: true"}, 1, `cluster "agent"`},
 		"rejected monitoring":  {[]string{"  - name: ready\n", "  - name: ready\n    error_state: {details: cannot bind}\n"}, 1, "cannot bind"},
 		"placeholder response": {[]string{action, "direct_response: {status: 500}"}, 1, describe + ".*securitypolicy"},

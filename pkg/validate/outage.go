@@ -6,12 +6,9 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/lint"
-	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
-	"github.com/edsctl/edsctl/internal/model/failover"
-	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -36,112 +33,49 @@ func withMissingClusters(f *eds.File, o Options) []*eds.Config {
 		if fact == nil || fact.Code != admindump.ClusterMissing || fact.Name == controlplane.NoRouteCluster {
 			return config
 		}
-		if !slices.ContainsFunc(proxies(), func(d *deployment.Deployment) bool { return route.IsCertainTarget(d, fact.Name) }) {
+		if !slices.ContainsFunc(proxies(), func(d *deployment.Deployment) bool { return outage.IsCertainTarget(d, fact.Name) }) {
 			return config
 		}
 
-		outage := *config
-		outage.Entry = new(*config.Entry)
-		outage.Entry.Problems = grouping.Map(config.Entry.Problems, func(p diag.Problem) diag.Problem {
+		failing := *config
+		failing.Entry = new(*config.Entry)
+		failing.Entry.Problems = grouping.Map(config.Entry.Problems, func(p diag.Problem) diag.Problem {
 			p.Envoy.Effect, p.FailsRequests = new(diag.Drop), true
 			return p
 		})
-		return &outage
+		return &failing
 	})
 }
 
-// fault is why a cluster fails requests. It decides which of the cluster's uses can do without it.
-type fault int
+// faultOf returns the fault that a finding of a rule shows in a cluster.
+func faultOf(c *lint.Context, rule string) outage.Fault {
+	if c.EndpointsUsed() && outage.IsEmptyOrDrained(c.Resource) {
+		return outage.FaultOf(c.Resource)
+	}
 
-const (
-	closedBreaker fault = iota // its hosts stay healthy
-	badSetting                 // they stay healthy too, unless they are checked
-	noRealHost                 // likewise, but the hosts may be placeholders
-	badHealth
-)
+	isAboutSubset := c.Resource.HasSubsets() && outage.MayHaveHostInService(c.Resource.Assignment)
+	if isAboutSubset && (rule == "no-usable-endpoint" || rule == "destination-without-hosts") {
+		return outage.Refusing
+	}
 
-func faultOf(rule string) fault {
 	switch rule {
 	case "circuit-breaker-zero":
-		return closedBreaker
+		return outage.Refusing
 	case "port-zero", "internal-address-needs-extension", "aggregate-member-missing":
-		return noRealHost
+		return outage.NoRealHost
 	case "eds-no-endpoints", "no-usable-endpoint", "panic-ignores-health", "destination-without-hosts":
-		return badHealth
+		return outage.BadHealth
 	}
-	return badSetting
+	return outage.BadSetting
 }
 
-// spareness remembers what mayBeSpare says about one cluster.
-type spareness map[fault]bool
+// outagesByRule remembers which rules show an outage in one cluster, because it can have a finding for each host.
+type outagesByRule map[string]bool
 
-func (known spareness) excuses(c *lint.Context, rule string) bool {
-	f := faultOf(rule)
-	if _, ok := known[f]; !ok {
-		known[f] = mayBeSpare(c, f)
+func (known outagesByRule) has(c *lint.Context, rule string) bool {
+	if _, ok := known[rule]; !ok {
+		facts := outage.Of(outage.Cluster{Proxy: c.Deployment, Hosts: c.Resource, Fault: faultOf(c, rule), Clients: c.Clients})
+		known[rule] = outage.Validate.Counts(facts)
 	}
-	return known[f]
-}
-
-// mayBeSpare reports whether a cluster may have a fault on purpose, or without harm. A control plane empties and drains clusters as
-// a matter of course, so that counts only in a file that the proxy loads, and only if requests are known to arrive.
-func mayBeSpare(c *lint.Context, f fault) bool {
-	isIdled := c.EndpointsUsed() && hostload.IsEmptyOrDrained(c.Resource)
-	if isIdled && !c.Resource.IsLoadedByPath() {
-		return true
-	}
-
-	demand := route.DemandFor(c.Deployment, c.Resource, func(proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
-		return hasStandIn(c, f, proxy, aggregate)
-	})
-	switch {
-	case isIdled:
-		return demand < route.CertainDemand
-	case f == noRealHost:
-		return demand.AllowsPlaceholders(c.Resource)
-	}
-	return demand == route.NoDemand
-}
-
-// hasStandIn reports whether another member of an aggregate cluster may serve in place of one with a fault. A later member does so
-// only if the fault makes the hosts unhealthy.
-func hasStandIn(c *lint.Context, f fault, proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
-	failsOver := f == badHealth || f != closedBreaker && leavesDeadHosts(c, proxy)
-
-	for _, name := range policy.AggregateMembers(aggregate.Message) {
-		switch {
-		case name == c.ClusterName() && !failsOver:
-			return false
-		case name != c.ClusterName() && mayServe(proxy, name):
-			return true
-		}
-	}
-	return false
-}
-
-// leavesDeadHosts reports whether requests may stop going to a member of an aggregate cluster to whose hosts all connections fail.
-func leavesDeadHosts(c *lint.Context, proxy *deployment.Deployment) bool {
-	if c.Cluster == nil {
-		return false
-	}
-
-	cluster, hosts := c.Cluster.Message, hostload.HostsOf(c.Resource)
-	unchecked := slices.DeleteFunc(slices.Clone(hosts), func(h hostload.Host) bool { return failover.Checked(cluster, h.GetEndpoint()) })
-	ejectsAll := cluster.GetOutlierDetection() != nil && failover.MaxEjections(cluster, len(hosts), proxy.Bootstrap.Runtime()).Limit >= len(unchecked)
-	isChecked := len(cluster.GetHealthChecks()) > 0 && len(unchecked) == 0
-	return isChecked || ejectsAll || proxy.RetriesOtherPriorities(c.ClusterName())
-}
-
-// mayServe is false for a member of an aggregate cluster that is missing, is skipped, or has no host in service that Envoy can reach.
-func mayServe(proxy *deployment.Deployment, member string) bool {
-	r := proxy.Assignment(member)
-	switch {
-	case r == nil:
-		return !proxy.Lacks(member) || proxy.Bootstrap == nil
-	case r.IsAggregate(), failover.ReachesNoHost(r), r.Cluster != nil && len(failover.RefusedKeepalives(r.Cluster.Message, r.Assignment)) > 0:
-		return false
-	case r.Kind() != eds.KindAssignment:
-		return true
-	}
-	return hostload.MayHaveHostInService(r.Assignment)
+	return known[rule]
 }

@@ -67,7 +67,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	var decisive decisiveProblems
 	var scoped scopedProblems
 	var ignored ignoredWeights
-	spare := spareness{}
+	outages := outagesByRule{}
 	run := func(c *lint.Context, emit func(ruled)) {
 		var rules ruler
 		produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
@@ -83,7 +83,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		if o.verdictsOnly {
 			return
 		}
-		problem.FailsRequests = problem.isOutage(&o, grpcApplies) && !spare.excuses(c, problem.Rule)
+		problem.FailsRequests = problem.isOutage(&o, grpcApplies) && outages.has(c, problem.Rule)
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}

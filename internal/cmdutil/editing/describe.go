@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/author"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // Judged is an edit with the decision on it.
@@ -17,8 +18,13 @@ type Judged struct {
 	Report *rewrite.Report
 }
 
-// Judge decides whether an edit may be written, and describes it.
-func (r *Request) Judge(e *Planned) Judged {
+// Judge decides whether the edits of one command may be written, and describes them.
+func (r *Request) Judge(edits []*Planned) []Judged {
+	together := grouping.Map(edits, func(e *Planned) *eds.File { return e.File })
+	return grouping.Map(edits, func(e *Planned) Judged { return r.judge(e, together) })
+}
+
+func (r *Request) judge(e *Planned, together []*eds.File) Judged {
 	t := e.Target
 	report := &rewrite.Report{File: t.Name, Notes: slices.Concat(workspace.ClientNotes(t.File.File), t.contextNotes)}
 	for _, c := range e.Changes {
@@ -41,7 +47,7 @@ func (r *Request) Judge(e *Planned) Judged {
 		report.Unapplied = r.unapplied(judged, after)
 	}
 	verdict := judged.Judge(report, rewrite.Proposal{
-		After: after, Settings: t.settings, MaxLoad: r.loadLimit(t.Environments()),
+		After: after, Together: together, Settings: t.settings, MaxLoad: r.loadLimit(t.Environments()),
 		Tolerance: r.Flags.tolerance(), StatesOutage: e.statesOutage, Force: r.Force,
 	})
 
@@ -60,5 +66,5 @@ func (o *VerbOptions) tolerance() rewrite.Tolerance {
 // JudgeText is Judge for a text that no verb has made.
 func (r *Request) JudgeText(t *OpenFile, text []byte) Judged {
 	target := editTarget{OpenFile: t, choice: r.Flags.choice(""), settings: r.settings(r.Simulation)}
-	return r.Judge(&Planned{Edited: &author.Edited{Data: text, File: t.Parse(text)}, Target: target})
+	return r.judge(&Planned{Edited: &author.Edited{Data: text, File: t.Parse(text)}, Target: target}, nil)
 }

@@ -17,7 +17,7 @@ import (
 
 // writeEdits saves the files if all of them may be written, or previews them, and says what changed.
 func writeEdits(ctx context.Context, r *editing.Request, planned []*editing.Planned) error {
-	edits := grouping.Map(planned, r.Judge) // first, because it can take long, and an interrupt must leave the old files
+	edits := r.Judge(planned) // first, because it can take long, and an interrupt must leave the old files
 	refusal := errors.Join(grouping.Map(edits, editing.Judged.Err)...)
 	switch {
 	case ctx.Err() != nil:

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -19,7 +20,7 @@ func (r *Result) Surroundings(p Pair, after *simulate.Options) error {
 	if r.compared == nil || p.Old.Surroundings() == nil || p.New.Surroundings() == nil || p.Old.Surroundings() == p.New.Surroundings() {
 		return nil
 	}
-	changes := surroundings(p.Old.Surroundings(), p.New.Surroundings())
+	changes := surroundings(p.Old.Surroundings(), p.New.Surroundings(), p.New.ClusterName())
 	if len(changes) == 0 {
 		return nil
 	}
@@ -54,8 +55,8 @@ func sameShares(a, b *simulate.Result) bool {
 	return true
 }
 
-// surroundings lists what differs of what load balancing reads in a bootstrap.
-func surroundings(was, now *eds.Bootstrap) []Change {
+// surroundings lists what differs of what the load balancing of a cluster reads in a bootstrap.
+func surroundings(was, now *eds.Bootstrap, cluster string) []Change {
 	var changes []Change
 	report := func(field, old, new string) {
 		changes = append(changes, Change{Kind: Bootstrap, Field: field, Old: old, New: new})
@@ -69,7 +70,7 @@ func surroundings(was, now *eds.Bootstrap) []Change {
 		report("local cluster "+now.LocalClusterName, "", "")
 	}
 	old, values := was.Runtime(), now.Runtime()
-	for _, key := range simulate.RuntimeKeys() {
+	for _, key := range append(simulate.RuntimeKeys(), admindump.MaintenanceKey(cluster)) {
 		if o, n := jsonText(old[key]), jsonText(values[key]); o != n {
 			report("runtime key "+key, o, n)
 		}

@@ -32,19 +32,6 @@ func HostsOf(r *eds.Resource) (hosts []Host) {
 	return hosts
 }
 
-// IsEmptyOrDrained reports whether an assignment has no host that is meant to serve.
-func IsEmptyOrDrained(r *eds.Resource) bool {
-	return !slices.ContainsFunc(HostsOf(r), func(h Host) bool { return h.GetHealthStatus() != corev3.HealthStatus_DRAINING })
-}
-
-// MayHaveHostInService reports whether an assignment has a host that is not down, or gets hosts from LEDS.
-func MayHaveHostInService(cla *endpointv3.ClusterLoadAssignment) bool {
-	isUp := func(e *endpointv3.LbEndpoint) bool { return !IsDown(e.GetHealthStatus().String()) }
-	return slices.ContainsFunc(cla.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
-		return g.GetLedsClusterLocalityConfig() != nil || slices.ContainsFunc(g.GetLbEndpoints(), isUp)
-	})
-}
-
 // HostAt returns the host at the OldPath or NewPath of a change, or the zero value.
 func HostAt(r *eds.Resource, endpointPath string) Host {
 	group, rest, _ := strings.Cut(strings.TrimPrefix(endpointPath, "endpoints["), "].lb_endpoints[")

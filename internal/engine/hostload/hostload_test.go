@@ -67,20 +67,3 @@ func TestAllowance(t *testing.T) {
 		}
 	}
 }
-
-func TestCompareFailures(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		before, after string
-		want          bool
-	}{
-		{"1=.5 2=.5", "1=1 2=0==DRAINING", false},
-		{"1=.5 2=.5", "1=.5 2=.5==UNHEALTHY", true},
-		{"1=1==UNHEALTHY", "1=0==UNHEALTHY", true},
-		{"1=.5", "1=1", false},
-	} {
-		if got := CompareFailures(result(t, c.before), result(t, c.after)); got.Rise() != c.want {
-			t.Errorf("%s -> %s: got %+v, want a rise: %v", c.before, c.after, got, c.want)
-		}
-	}
-}

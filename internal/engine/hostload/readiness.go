@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -32,7 +33,7 @@ func usablePercent(r *eds.Resource) int {
 	byAddress := grouping.By(HostsOf(r), Host.Address)
 	usable := 0
 	for _, same := range byAddress {
-		if !IsDown(same[0].GetHealthStatus().String()) {
+		if !outage.IsDown(same[0].GetHealthStatus().String()) {
 			usable++
 		}
 	}

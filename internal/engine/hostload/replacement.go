@@ -8,6 +8,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -54,7 +55,7 @@ func LosesHost(before, after *simulate.Result) bool {
 func turnover(before, after *simulate.Result) (leaving, added []simulate.Endpoint) {
 	existed, stays := make(map[string]bool, len(before.Endpoints)), make(map[string]bool, len(after.Endpoints))
 	for _, e := range after.Endpoints {
-		stays[e.Address] = !IsDown(e.Health)
+		stays[e.Address] = !outage.IsDown(e.Health)
 	}
 	for _, e := range before.Endpoints {
 		existed[e.Address] = true

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -165,11 +166,11 @@ func reviewSessions(p diff.Pair, changes []diff.Change, o *simulate.Options) []D
 			return c.Kind == diff.Removed
 		}
 		health := HostAt(p.New, c.NewPath).GetHealthStatus()
-		return IsDown(health.String()) && !front.KeepsSessionsOn(health)
+		return outage.IsDown(health.String()) && !front.KeepsSessionsOn(health)
 	}
 	var leaving []diff.Change
 	for _, change := range changes {
-		wasUp := !IsDown(HostAt(p.Old, change.OldPath).GetHealthStatus().String())
+		wasUp := !outage.IsDown(HostAt(p.Old, change.OldPath).GetHealthStatus().String())
 		if wasUp && endsSessions(change) {
 			leaving = append(leaving, change)
 		}
@@ -200,7 +201,7 @@ func reviewStandby(p diff.Pair, changes []diff.Change) []Doubt {
 // UsablePriorities returns the priorities that have a host which is not down.
 func UsablePriorities(r *eds.Resource) (priorities []uint32) {
 	for _, h := range HostsOf(r) {
-		if !IsDown(h.GetHealthStatus().String()) && !slices.Contains(priorities, h.group.GetPriority()) {
+		if !outage.IsDown(h.GetHealthStatus().String()) && !slices.Contains(priorities, h.group.GetPriority()) {
 			priorities = append(priorities, h.group.GetPriority())
 		}
 	}

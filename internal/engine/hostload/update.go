@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -40,7 +41,7 @@ func NewUpdate(before, after *eds.Resource, envoyVersion int) *Update {
 	for _, group := range after.Assignment.GetEndpoints() {
 		for _, e := range group.GetLbEndpoints() {
 			address := addressOf(e)
-			if existed[address] || IsDown(e.GetHealthStatus().String()) {
+			if existed[address] || outage.IsDown(e.GetHealthStatus().String()) {
 				continue
 			}
 			if isChecked(after.Cluster.Message, e) {

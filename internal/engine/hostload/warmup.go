@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -80,11 +81,11 @@ func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([
 func replacesAll(before, during, after *simulate.Result, unchecked map[string]bool) bool {
 	served := map[string]bool{}
 	for _, e := range before.Endpoints {
-		if e.Share > 0 && !IsDown(e.Health) {
+		if e.Share > 0 && !outage.IsDown(e.Health) {
 			served[e.Address] = true
 		}
 	}
-	stays := func(e simulate.Endpoint) bool { return served[e.Address] && !IsDown(e.Health) }
+	stays := func(e simulate.Endpoint) bool { return served[e.Address] && !outage.IsDown(e.Health) }
 	takesOver := func(e simulate.Endpoint) bool { return unchecked[e.Address] && e.Share > 0 }
 	return len(served) > 0 && !slices.ContainsFunc(during.Endpoints, stays) && slices.ContainsFunc(after.Endpoints, takesOver)
 }
@@ -93,7 +94,7 @@ func replacesAll(before, during, after *simulate.Result, unchecked map[string]bo
 func (w *WarmUp) assumeAnswers(unchecked map[string]bool) {
 	wasUp := make(map[string]bool, len(w.before.Endpoints))
 	for _, e := range w.before.Endpoints {
-		wasUp[e.Address] = !IsDown(e.Health)
+		wasUp[e.Address] = !outage.IsDown(e.Health)
 	}
 	for i := range w.Traffic.Endpoints {
 		e := &w.Traffic.Endpoints[i]
@@ -111,7 +112,7 @@ func (w *WarmUp) assumeAnswers(unchecked map[string]bool) {
 
 // Harm describes how the state is worse than both versions, or returns "". Loads are compared only if hostsKnown is set.
 func (w *WarmUp) Harm(hostsKnown bool) string {
-	if f := CompareFailures(w.before, w.Traffic); f.Rise() && CompareFailures(w.after, w.Traffic).Rise() {
+	if f := outage.CompareFailures(w.before, w.Traffic); f.Rise() && outage.CompareFailures(w.after, w.Traffic).Rise() {
 		return phrase.Percent(f.After) + " of the requests " + f.Fate() + " " + w.When
 	}
 	if w.ReplacesAll {

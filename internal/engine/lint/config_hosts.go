@@ -16,6 +16,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
@@ -113,7 +114,7 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 		return
 	}
 	r.hasHosts(name, at, r.routes())
-	target := r.c.Deployment.Assignment(name)
+	target := r.c.firstWithHosts(name)
 	if r.emptySubsets == nil || target == nil || coverage.LacksValueIn(r.c.Resource, "metadata_match") {
 		return
 	}
@@ -123,7 +124,7 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	criteria := route.SubsetCriteria(matches...)
 	key := fmt.Sprintf("%s %#v", name, criteria)
 	if _, known := r.emptySubsets[key]; !known {
-		r.emptySubsets[key] = r.c.subsetIsEmpty(target, criteria, r.isTCP)
+		r.emptySubsets[key] = r.c.subsetIsEmpty(name, target, criteria, r.isTCP)
 	}
 	if !r.emptySubsets[key] || !r.c.Deployment.Meets(r.routes(), target) {
 		return
@@ -137,10 +138,24 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	}
 	p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
 		"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
-	if hostload.IsEmptyOrDrained(target) && !target.IsLoadedByPath() || !r.c.showsHosts(target) {
+	if outage.IsEmptyOrDrained(target) && !target.IsLoadedByPath() || !r.c.showsHosts(target) {
 		r.isNeeded = nil
 	}
 	r.reportFailures(r.c.withPairing(p, target, r.routes()))
+}
+
+// firstWithHosts returns a cluster or, for an aggregate cluster, its first member that has hosts. It may return nil.
+func (c *Context) firstWithHosts(name string) *eds.Resource {
+	r := c.Deployment.Assignment(name)
+	if !r.IsAggregate() {
+		return r
+	}
+	for _, member := range policy.AggregateMembers(r.Cluster.Message) {
+		if own := c.Deployment.Assignment(member); own != nil && hasEndpoints(own) {
+			return own
+		}
+	}
+	return nil
 }
 
 // routes returns the listener or route configuration that is being checked.
@@ -157,13 +172,14 @@ func subsetNames(r *eds.Resource, envoyVersion int) []string {
 	return slices.Sorted(maps.Keys(subsets))
 }
 
-func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP bool) bool {
+// subsetIsEmpty reports whether no request to a cluster finds a host. r is the cluster, or the member that has its subsets.
+func (c *Context) subsetIsEmpty(cluster string, r *eds.Resource, criteria map[string]any, isTCP bool) bool {
 	hasKnownHosts := coverage.IsDecoded(r) && hasEndpoints(r)
 	if !hasKnownHosts || !r.HasSubsets() || c.plainlyMatches(r, criteria) {
 		return false
 	}
 
-	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria, TCP: isTCP}
+	target := simulate.Target{Cluster: cluster, Share: 1, MetadataMatch: criteria, TCP: isTCP}
 	options := &simulate.Options{Clusters: c.Deployment, OnlySubset: &c.labels, SmallTables: true}
 	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, options)
 	if err != nil {

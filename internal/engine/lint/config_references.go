@@ -202,9 +202,11 @@ func (c *Context) showsStaticClusters() bool {
 	return b != nil && b.Message.GetStaticResources() != nil
 }
 
-// showsAllClusters reports whether the bootstrap that holds or loads the part has every cluster, or loads it. Otherwise it is only
-// inferred which files belong together, and a cluster that seems to be missing may be elsewhere.
-func (c *Context) showsAllClusters() bool { return deployment.ShowsAllClusters(c.Bootstrap) }
+// showsAllClusters reports whether the input has the proxy's bootstrap, and the whole CDS response if it asks for one. Otherwise a
+// cluster that seems to be missing may be elsewhere.
+func (c *Context) showsAllClusters() bool {
+	return deployment.ShowsAllClusters(c.Bootstrap) || c.Deployment.HasAllClusters()
+}
 
 // clusterNamed returns a cluster of the same proxy, or nil.
 func (c *Context) clusterNamed(name string) *eds.Cluster {

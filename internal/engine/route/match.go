@@ -10,8 +10,10 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	templatev3 "github.com/envoyproxy/go-control-plane/envoy/extensions/path/match/uri_template/v3"
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
+	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -144,12 +146,20 @@ func (m *matcher) header(h *routev3.HeaderMatcher) bool {
 	passes := func(value string) bool {
 		if span != nil {
 			n, err := strconv.ParseInt(value, 10, 64)
-			return err == nil && n >= span.GetStart() && n < span.GetEnd()
+			return err == nil && m.isInRange(n, span)
 		}
 		return matchesAnyValue(h, m.client) || m.text(pattern, value)
 	}
 	// A missing header fails a test of its value even if the test is inverted.
 	return present && m.invert(h.GetInvertMatch(), func() bool { return slices.ContainsFunc(values, passes) })
+}
+
+func (m *matcher) isInRange(n int64, span *typev3.Int64Range) bool {
+	includesEnd := m.client == diag.GRPC && grpclib.Client{Library: m.request.library}.Has(grpclib.IncludesRangeEnd)
+	if includesEnd {
+		return span.GetStart() <= n && n <= span.GetEnd()
+	}
+	return span.GetStart() <= n && n < span.GetEnd()
 }
 
 // matchesAnyValue reports whether a condition is an empty exact_match, which Envoy takes for a wildcard.

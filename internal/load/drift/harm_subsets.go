@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -21,7 +22,7 @@ func (s *snapshot) harmsSubset(name string, demand func() subsetDemand) bool {
 	for _, match := range demand().subsetsOf(c.actual, s.envoyVersion()) {
 		before, oldErr := s.predictSubset(c.actual, match)
 		after, err := s.predictSubset(updated, match)
-		if oldErr == nil && err == nil && hostload.CompareFailures(before, after).Rise() { // impact notes such an error
+		if oldErr == nil && err == nil && outage.CompareFailures(before, after).Rise() { // impact notes such an error
 			return true
 		}
 	}

@@ -19,9 +19,10 @@ const (
   "dynamic_active_clusters": [{"last_updated": "1970-01-01T00:00:02Z", "cluster": {"name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]},
 {"dynamic_endpoint_configs": [{"endpoint_config": {"cluster_name": "web"}}]},
 {"@type": "/envoy.admin.v3.ListenersConfigDump", "version_info": "l1", "dynamic_listeners": [{"name": "in", "active_state": {"listener":
-  {"@type": "type.googleapis.com/envoy.config.listener.v3.Listener", "name": "in", "filter_chains": [{"filters": [{"name": "http", "typed_config": {
+  {"@type": "type.googleapis.com/envoy.config.listener.v3.Listener", "name": "in", "address": {"pipe": {"path": "in"}},
+  "filter_chains": [{"filters": [{"name": "http", "typed_config": {
     "@type": "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager",
-    "rds": {"route_config_name": "main", "config_source": {"ads": {}}}}}]}]}}}]},
+    "stat_prefix": "in", "rds": {"route_config_name": "main", "config_source": {"ads": {}}}}}]}]}}}]},
 {"@type": "/envoy.admin.v3.RoutesConfigDump", "dynamic_route_configs": [{"route_config": {"name": "main"}}]}]}`
 	healthyClusters = "xds-grpc::192.0.2.9:80::health_flags::healthy\nxds-grpc::192.0.2.9:80::rq_active::1\nweb::added_via_api::true\n"
 	istioStats      = `

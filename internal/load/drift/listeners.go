@@ -11,9 +11,12 @@ import (
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/subscription"
 	"github.com/edsctl/edsctl/internal/read/admindump"
@@ -21,13 +24,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// listener is shared by the proxies that dump the same text. Only its destinations, its port and the names of its filters
-// are compared, because Envoy rewrites and redacts the settings of filters in its dump.
+// listener is shared by the proxies that dump the same text.
 type listener struct {
 	name    string
 	isAPI   bool
 	decode  func() *listenerv3.Listener
 	summary func() (map[string]string, []subscription.Entry)
+
+	settings memo[*listener, settingsResult] // by the listener that is expected in its place
 }
 
 func newListener(name string, decode func() *listenerv3.Listener) *listener {
@@ -158,23 +162,51 @@ func (s *snapshot) listenerChanges(name string) []Change {
 	default:
 		changes = destinationChanges(held.destinations(), expected.destinations())
 		if !s.followsPeers { // replicas on one machine need different ports
-			changes = append(changes, structureChanges(held.decode(), expected.decode())...)
+			changes = append(changes, s.listenerSettings(name, held, expected)...)
 		}
 	}
 	return s.standing(listenerNamed(name), changes)
 }
 
-// structureChanges compares the ports of two listeners, and the names of their filters. A variable port is read as 0.
-func structureChanges(held, expected *listenerv3.Listener) []Change {
-	portOf := func(l *listenerv3.Listener) uint32 { return l.GetAddress().GetSocketAddress().GetPortValue() }
-	if expected.GetAddress().GetSocketAddress() != nil && portOf(expected) == 0 {
-		return nil
+// listenerSettings returns the differences of two listeners apart from their destinations, and notes what it had to skip.
+func (s *snapshot) listenerSettings(name string, held, expected *listener) []Change {
+	result := held.settings.get(expected, func() settingsResult { return compareListeners(held, expected) })
+	if len(result.skipped) > 0 {
+		s.note("settings with a third-party type or a TypedStruct were not compared: "+strings.Join(result.skipped, ", "), name)
+	}
+	return result.changes
+}
+
+// compareListeners compares the settings as diff does. Those of the filters count only if their names and destinations are equal,
+// so that a difference is listed once.
+func compareListeners(heldListener, expectedListener *listener) (out settingsResult) {
+	held, expected := heldListener.decode(), expectedListener.decode()
+	if proto.Equal(held, expected) {
+		return out
 	}
 
-	describe := func(l *listenerv3.Listener) map[string]string {
-		return map[string]string{"port": fmt.Sprint(portOf(l)), "filters": filterNames(l)}
+	// A server may send the listener of a file with another source of its routes.
+	skip := []string{"HttpConnectionManager.route_config", "Rds.config_source"}
+	if socket := expected.GetAddress().GetSocketAddress(); socket != nil && socket.GetPortValue() == 0 { // as a variable is read
+		skip = append(skip, "SocketAddress.port_value")
 	}
-	return destinationChanges(describe(held), describe(expected))
+	if was, now := filterNames(held), filterNames(expected); was != now {
+		out.changes = []Change{{Kind: Changed, Field: "filters", Actual: was, Expected: now}}
+	}
+	if len(out.changes) > 0 || !maps.Equal(heldListener.destinations(), expectedListener.destinations()) {
+		skip = append(skip, "Listener.listener_filters", "Listener.filter_chains", "Listener.default_filter_chain", "Listener.api_listener")
+	}
+
+	opaque := opaqueFields(expected)
+	for _, d := range protodiff.Compare(source.AsInFullDump(expected), source.AsInFullDump(held), skip...) {
+		switch field := string(d.Fields[0].Name()); {
+		case slices.Contains(opaque, field):
+			out.skipped = grouping.Union(out.skipped, []string{field})
+		case !eds.HasPlaceholder(d.Old):
+			out.changes = append(out.changes, Change{Kind: Changed, Field: d.Name(), Actual: d.New, Expected: d.Old})
+		}
+	}
+	return out
 }
 
 // filterNames lists the filters of a listener in their order. The order of its filter chains has no effect.

@@ -45,10 +45,11 @@ type Proxy struct {
 	Reasons   []*Reason         `json:"reasons,omitempty"`
 	Unchecked []admindump.Check `json:"unchecked,omitempty"` // for lack of evidence
 	// Served is what the control plane sent to the proxy's node; see ControlPlane.KeepServed.
-	Served     *source.Snapshot `json:"-"`
-	Names      []string         `json:"-"` // the clusters or assignments that were compared; empty for all
-	Unanswered []string         `json:"-"` // the clusters for which a server sent no assignment
-	LacksFiles bool             `json:"-"` // a file that a config source names was not compared, so Aspects are only partly covered
+	Served       *source.Snapshot `json:"-"`
+	Names        []string         `json:"-"` // the clusters or assignments that were compared; empty for all
+	Unanswered   []string         `json:"-"` // the clusters for which a server sent no assignment
+	LacksFiles   bool             `json:"-"` // a file that a config source names was not compared, so Aspects are only partly covered
+	FollowsPeers bool             `json:"-"` // its listeners were compared with those of replicas, and so only in their destinations
 	// Err is why the proxy or its reference could not be read. Reason includes it.
 	Err error `json:"-"`
 }

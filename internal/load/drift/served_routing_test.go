@@ -95,7 +95,7 @@ func TestServedRouting(t *testing.T) {
 		{"no cache for routes that never came", noRoutes, rds, refused, "stale not_received:main=not_served", "serve RDS"},
 		{"no cache for routes", held.stat("control_plane.connected_state: 0"), rds, refused, "disconnected disconnected:=not_served", "serve RDS"},
 
-		{"other listener settings", held, lds, edited(servedIn, `"stat_prefix": "in"`, `"stat_prefix": "x"`), "in_sync", ""},
+		{"other listener settings", held, lds, edited(servedIn, `"stat_prefix": "in"`, `"stat_prefix": "x"`), "stale differs:in=no_push", `version "l1"`},
 		{"another route configuration", held, lds, edited(servedIn, "main", "next"), "stale differs:in=no_push", `version "l1"`},
 		{"the same inline route", held.edit(viaRDS, inlineRouteTo("web")), lds, edited(servedIn, viaRDS, inlineRouteTo("web")), "in_sync", ""},
 		{
@@ -148,6 +148,7 @@ func TestListenersInFiles(t *testing.T) {
 		return strings.Replace(servedIn, `"pipe": {"path": "in"}`, fmt.Sprintf(`"socket_address": {"address": "::", "port_value": %d}`, port), 1)
 	}
 	fromFile := healthyPages.edit(`"lds_config": {"ads": {}}`, `"lds_config": {"path": "x"}`)
+	onSocket := fromFile.edit(`"pipe": {"path": "in"}`, `"socket_address": {"address": "::", "port_value": 80}`)
 	for _, tt := range []struct {
 		name       string
 		pages      envoyPages
@@ -156,8 +157,13 @@ func TestListenersInFiles(t *testing.T) {
 		{"equal", fromFile, file(servedIn), "in_sync"},
 		{"other routes", healthyPages, file(strings.ReplaceAll(servedIn, "main", "next")), "stale differs:in=not_deployed"},
 		{"another filter", fromFile, file(strings.Replace(servedIn, `"name": "http"`, `"name": "web"`, 1)), "stale differs:in=not_deployed"},
-		{"another port", fromFile, file(onPort(81)), "stale differs:in=not_deployed"},
-		{"a variable port", fromFile, file(onPort(0)), "in_sync"},
+		{"another pipe", fromFile, file(strings.Replace(servedIn, `"path": "in"`, `"path": "out"`, 1)), "stale differs:in=not_deployed"},
+		{"another setting", fromFile, file(strings.Replace(servedIn, `"rds"`, `"server_name": "edge", "rds"`, 1)), "stale differs:in=not_deployed"},
+		{"the same socket", onSocket, file(onPort(80)), "in_sync"},
+		{"another port", onSocket, file(onPort(81)), "stale differs:in=not_deployed"},
+		{"another IP address", onSocket, file(strings.Replace(onPort(80), "::", "::1", 1)), "stale differs:in=not_deployed"},
+		{"a variable IP address", onSocket, file(strings.Replace(onPort(80), "::", "${POD_IP}", 1)), "in_sync"},
+		{"a variable port", onSocket, file(onPort(0)), "in_sync"},
 		{"one more in its LDS file", fromFile, file(servedIn, second), "stale differs:new=not_deployed"},
 		{"one that may be for another node", healthyPages, file(servedIn, second), "in_sync"},
 	} {

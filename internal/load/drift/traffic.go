@@ -11,7 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -52,7 +52,7 @@ func (s *snapshot) impact(c comparison) impact {
 		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
 	}
 	share := math.Round(diff.MovedTraffic(now, updated)*1e9) / 1e9
-	result := impact{failsMore: hostload.CompareFailures(now, updated).Rise()}
+	result := impact{failsMore: outage.CompareFailures(now, updated).Rise()}
 	if share > 0 || now.Subset == nil { // requests that select a subset may move although the others do not
 		result.share, result.notes = &share, notes
 	}

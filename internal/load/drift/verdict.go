@@ -18,6 +18,7 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expectedClusters()), Stale: len(stale), Aspects: s.aspects(), Err: s.err}
 	p.Names = s.names
 	p.LacksFiles = len(s.fileGaps) > 0
+	p.FollowsPeers = s.followsPeers
 	p.Served = s.offer.served
 	p.Unanswered = slices.Sorted(slices.Values(s.offer.unansweredClusters))
 	if s.unreadable {

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -91,7 +92,8 @@ func (w *Workspace) WithClustersFor(name string, uses Uses) *Workspace {
 		if !slices.Contains(deployments, use.deployment) {
 			deployments = append(deployments, use.deployment)
 		}
-		needsRoutes = needsRoutes || r.HasSubsets() || use.deployment.IsIdle(r, nil)
+		isIdle := outage.Of(outage.Cluster{Proxy: use.deployment, Hosts: r}).Reach == outage.Idle
+		needsRoutes = needsRoutes || r.HasSubsets() || isIdle
 
 		hasClusterElsewhere := AbsPath(r.Cluster.File) != target
 		hasBootstrapElsewhere := r.Bootstrap != nil && AbsPath(r.Bootstrap.File) != target

@@ -91,6 +91,7 @@ const (
 	FailsWithoutRetries   = java // in place of rejecting num_retries: 0, if retry_on has a status that it retries
 	RequiresOrderedDelays = java // in retry_back_off
 	RejectsBadDomains     = core // empty ones, those with an inner wildcard, and an empty list
+	IncludesRangeEnd      = java // in the range_match of a header
 	ScansDomains          = java // in order: the longest match wins, and it fails on one that is empty or has a dot at either end
 )
 

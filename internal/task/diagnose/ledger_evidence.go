@@ -43,11 +43,11 @@ type weight int
 const (
 	minor        weight = iota // its share is too small to fail the verdict
 	inconclusive               // its share is large, but may be chance
-	outage
+	provenOutage
 )
 
 func (w weight) effect() Effect {
-	if w == outage {
+	if w == provenOutage {
 		return Failing
 	}
 	return Warning
@@ -98,7 +98,7 @@ func (r evidenceRule) weigh(now, earlier sample) weight {
 	case !now.reaches(failingPercent):
 		return minor
 	case r.convinces(now), r.widespread, now.mostlyFailed() && r.convinces(earlier):
-		return outage
+		return provenOutage
 	}
 	return inconclusive
 }
@@ -108,13 +108,13 @@ func (r evidenceRule) weighRefusals(now, earlier sample) weight {
 	const quarter = 25
 	switch {
 	case r.refusalsRose(now, earlier):
-		return outage
+		return provenOutage
 	case !now.reaches(quarter):
 		return minor
 	case now.plus(earlier).reaches(quarter):
 		return r.weigh(now, earlier)
 	case r.exceeds(now, earlier.rate()):
-		return outage
+		return provenOutage
 	}
 	return inconclusive
 }

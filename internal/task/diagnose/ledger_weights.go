@@ -69,7 +69,7 @@ func (l *ledger) weighEntries(rule evidenceRule) {
 		onDeadHosts := l.failuresOfDeadHosts(rule, e)
 		isMainFault := e == main[false]
 		if onDeadHosts >= several || (isMainFault && onDeadHosts > 0) {
-			e.weight = outage
+			e.weight = provenOutage
 		}
 		l.weight = max(l.weight, e.weight)
 	}

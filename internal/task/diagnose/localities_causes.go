@@ -45,7 +45,7 @@ func (a *auditor) divide(l *ledger, e *entry, groups [][]hostCounts) (parts []en
 		parts[0].n -= part.n
 		part.weight = a.rule.weigh(sample{part.n, l.total}, sample{})
 		if (&ledger{hosts: hosts}).failuresOfDeadHosts(a.rule, part.entry) >= several {
-			part.weight = outage
+			part.weight = provenOutage
 		}
 		part.limit = part.weight.effect()
 		parts = append(parts, part)

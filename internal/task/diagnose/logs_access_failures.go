@@ -149,7 +149,7 @@ func (j *logJudge) causesOf(to destination) (causes []Cause) {
 		switch {
 		case group[0].reason != sentNothing:
 			causes = append(causes, describeFailures(to.name, group, to.end, w))
-		case w == outage: // a log does not show who closed first, which would tell it from a protocol without answers
+		case w == provenOutage: // a log does not show who closed first, which would tell it from a protocol without answers
 			causes = append(causes, describeFailures(to.name, group, to.end, minor))
 		}
 	}
@@ -160,7 +160,7 @@ func (j *logJudge) causesOf(to destination) (causes []Cause) {
 func (j *logJudge) weighRefusals(now, earlier sample) weight {
 	switch {
 	case j.rule.refusalsRose(now, earlier):
-		return outage
+		return provenOutage
 	case now.reaches(failingPercent):
 		return j.refusals
 	}
@@ -187,13 +187,13 @@ func (j *logJudge) faultCause(to destination, failed []loggedRequests, w weight)
 			h.dead = isMainReason && j.rule.isDead(latest, latest.plus(earlier))
 		}
 		if h.dead {
-			w = outage
+			w = provenOutage
 		}
 		q.hosts = append(q.hosts, h)
 	}
 	c := describeFailures(to.name, failed, to.end, w)
 	c.Evidence = append(c.Evidence, j.warningsAbout("", failed[0].cluster, slices.Sorted(maps.Keys(blamed))...)...)
-	if w == outage && (r.blame != nil || r == unknownSender) {
+	if w == provenOutage && (r.blame != nil || r == unknownSender) {
 		q.complete(&c)
 	}
 	return c

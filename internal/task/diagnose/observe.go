@@ -127,7 +127,7 @@ func (o Observer) judge(x *Observation, state *admindump.State, asked []string, 
 	soFar := &period{kind: window, from: x.first, to: x.last}
 	unconfigured.dropMonitoring(soFar)
 	present, _ := accountsOf(unconfigured, soFar)
-	isAnswer := func(l *ledger) bool { return l.weight == outage && (!o.Narrowed || present.isAbout(l, o.Routed)) }
+	isAnswer := func(l *ledger) bool { return l.weight == provenOutage && (!o.Narrowed || present.isAbout(l, o.Routed)) }
 	switch {
 	case slices.ContainsFunc(present.serving(asked), isAnswer):
 		return outageMeasured
@@ -159,7 +159,7 @@ func (a *accounts) windowsNeeded(asked []string) int {
 	}
 	for _, l := range serving {
 		switch {
-		case l.weight == outage:
+		case l.weight == provenOutage:
 		case l.kind == "" && grouping.Every(slices.Concat(l.entries, l.earlier.entries), func(e *entry) bool { return e.of != nil }): // clusters decide
 		case l.stats.shows(healthyHosts) && l.stats.now(totalHosts) == 0 && l.earlier.stats.now(noneHealthy) > 0: // it cannot work
 		case a.mayBeDown(l), l.hasUntestedPanic() && finished > 0, l.total == 0 && finished == 0 && l.earlier.faults().failed > 0:
@@ -189,7 +189,7 @@ func (l *ledger) hasUntestedPanic() bool {
 // whether it still does.
 func (a *accounts) mayBeDown(l *ledger) bool {
 	now, earlier := sample{l.failed(), l.total}, sample{l.earlier.failed(), l.earlier.total}
-	wasDown := earlier.mostlyFailed() || l.earlier.weight == outage
+	wasDown := earlier.mostlyFailed() || l.earlier.weight == provenOutage
 	recovered := now.failed == 0 && math.Pow(1-earlier.rate(), float64(now.total)) < falseAlarmRate
 	mayStillBeDown := wasDown && !recovered
 	if l.total < enoughRequests && (now.mostlyFailed() || mayStillBeDown) {

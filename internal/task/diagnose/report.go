@@ -243,6 +243,8 @@ const (
 	maintenance Code = "maintenance-mode"
 	// Too few hosts are healthy, so Envoy ignores their health. If the proxy has counted failed requests, `why` reports those
 	// as the cause, and gives the panic as their explanation (the field `because` in JSON).
+	//
+	// If the proxy counts a panic that the health of its hosts does not explain, and draining hosts get requests, the effect is `not_applied`.
 	panicMode Code = "panic"
 	// Too few hosts are healthy, so some requests go to a lower priority, to degraded hosts or to another member of an
 	// aggregate cluster.

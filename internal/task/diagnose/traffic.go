@@ -96,6 +96,7 @@ func (a *auditor) audit() {
 		a.examined[l.subject] = a.examined[l.subject] || slices.ContainsFunc(l.clusters, func(name string) bool { return a.examined[name] })
 		predictions := a.doubtPredictions(l)
 		a.addEntries(l)
+		a.addCountedPanic(l)
 		a.subordinatePanic(l)
 		a.weighUnconfirmed(l, predictions)
 		a.addHidden(l)
@@ -170,7 +171,7 @@ func (a *auditor) addEntries(l *ledger) {
 
 // matters reports whether the failures of a ledger are worth a cause. A few are not if they are past or reach no client.
 func (a *auditor) matters(l *ledger) bool {
-	many := l.weight == outage
+	many := l.weight == provenOutage
 	switch {
 	case l.failed() == 0:
 		return false

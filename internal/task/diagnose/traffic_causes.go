@@ -112,7 +112,7 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 	case len(blamed) == 0 && a.mayBeOfRemovedHosts(l, e): // there is no host to eject
 	case c.outage != nil: // ejection must make room for the failing hosts of other localities too
 		a.lookPastHosts(c, l, e.reason, l.blamed(e.blame))
-	case e.weight == outage || e == l.largest():
+	case e.weight == provenOutage || e == l.largest():
 		a.lookPastHosts(c, l, e.reason, blamed)
 	}
 	if e.reason == noHealthyHost && !joined && l.stats.shows(healthyHosts) {
@@ -126,7 +126,7 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 	switch {
 	case c.Measured == nil:
 		c.Measured = &Measurement{Failed: e.n, Total: l.total, Seconds: a.seconds(), ledger: l, period: a.period, reason: e.reason, joined: joined}
-		c.Measured.tooFew = e.weight == inconclusive && l.weight != outage
+		c.Measured.tooFew = e.weight == inconclusive && l.weight != provenOutage
 	case c.Measured.ledger == l:
 		c.Measured.Failed += e.n
 	}
@@ -200,7 +200,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 
 	switch {
 	case effect != Possible:
-	case e.weight != outage:
+	case e.weight != provenOutage:
 		c.Message += "; most attempts to connect have failed and none is open, so it may have just gone down"
 		c.gap = Gap{"whether requests fail now", askProxy}
 	case l.partial && a.proxy.retried[l.subject]:
@@ -278,7 +278,7 @@ func (a *auditor) addCancelled(l *ledger) {
 
 // addHeld adds the requests that wait for a host which responds to none. They have not failed yet, and a long poll looks the same.
 func (a *auditor) addHeld(l *ledger) {
-	if a.kind != window || l.unit != "request" || l.weight == outage {
+	if a.kind != window || l.unit != "request" || l.weight == provenOutage {
 		return
 	}
 	n := a.held(l.hosts, l.stats)

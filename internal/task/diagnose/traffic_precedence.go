@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/read/hoststatus"
 )
 
 // joinFilePredictions makes the prediction from a file part of the same one from a proxy, so that the proxy's counters test both.
@@ -116,6 +119,32 @@ func (a *auditor) weighUnconfirmed(l *ledger, predictions []*Cause) {
 	}
 }
 
+// addCountedPanic adds a panic that the proxy counts while it is watched, although the health of its hosts predicts none. If hosts
+// go from UNHEALTHY to DRAINING, Envoy shows their new status but does not recount them, so the drain never takes effect.
+func (a *auditor) addCountedPanic(l *ledger) {
+	if a.kind != window || !l.wasInPanic() {
+		return
+	}
+	isPredicted := func(cluster string) bool {
+		return a.find(a.proxy.Name, admindump.OfCluster, cluster, panicMode, noUsableHost) != nil
+	}
+	down := grouping.Where(l.hosts, func(h hostCounts) bool { return !h.inService && h.ended() > 0 })
+	if len(down) == 0 || slices.ContainsFunc(l.clusters, isPredicted) {
+		return
+	}
+
+	c := Cause{
+		Code: panicMode, Effect: Warning, Subject: down[0].cluster, kind: admindump.OfCluster, stage: atCluster, proxy: a.proxy.Name,
+		Message:  fmt.Sprintf("%s was in panic %s, so %s got requests while out of service", l.target, a.period, nameHosts(down)),
+		Evidence: a.evidence(l.stats, chosenInPanic), Fix: "restore the hosts, or remove them from the assignment",
+	}
+	if slices.ContainsFunc(down, func(h hostCounts) bool { return hoststatus.EDSHealth(h.status) == corev3.HealthStatus_DRAINING }) {
+		c.Effect = weaker(NotApplied, l.limit)
+		c.Message += "; Envoy stays in panic if hosts go from UNHEALTHY to DRAINING"
+	}
+	a.add(c)
+}
+
 // subordinatePanic makes a cluster's panic the context of the failures that were counted on its hosts. Panic fails no request
 // by itself, so their reason is the cause.
 func (a *auditor) subordinatePanic(l *ledger) {
@@ -133,7 +162,7 @@ func (a *auditor) subordinatePanic(l *ledger) {
 		}
 
 		isUnhealthy := func(h hostCounts) bool { return h.cluster == cluster && !h.inService }
-		isConvincing := a.kind != history || main.weight == outage
+		isConvincing := a.kind != history || main.weight == provenOutage
 		confirms := isConvincing && inPanic.Effect != Warning && slices.ContainsFunc(blamed, isUnhealthy)
 		if confirms || main.cause.Effect == Failing {
 			main.cause.takeContext(inPanic, a.kind == window)

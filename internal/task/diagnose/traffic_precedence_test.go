@@ -42,6 +42,16 @@ func TestAMeasurementOutranksAPrediction(t *testing.T) {
 	})
 }
 
+func TestCountedPanicOutranksTheModel(t *testing.T) {
+	drains, oneHealthy := rig{flags: map[int]string{2: "/eds_status_draining"}}, count("web: membership_healthy=-1")
+	inPanic := good.plus(goodAtSecond, pickInPanic.times(2)).times(20)
+	runScenarios(t, []scenario{
+		drains.observed("the counter rises", oneHealthy, inPanic,
+			"not_applied panic web | 192.0.2.2:80 | UNHEALTHY to DRAINING", "warning health-status web"),
+		drains.observed("it rose earlier", oneHealthy.plus(inPanic), good.times(40), "warning health-status web"),
+	})
+}
+
 func TestTheWindowServesTheQuestion(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {

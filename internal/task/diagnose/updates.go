@@ -332,7 +332,7 @@ func (d *diagnosis) summarizeComparison(p *proxy, c *comparison) {
 		}
 		others := "listeners and secrets"
 		if slices.Contains(v.Aspects, drift.Listeners) {
-			others = "secrets and the settings of listeners"
+			others = "secrets"
 		}
 		if slices.Contains(v.Aspects, drift.Endpoints) {
 			others = drift.UncomparedHostFields + ", " + others

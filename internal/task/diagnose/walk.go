@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/labelindex"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -41,10 +42,10 @@ type walk struct {
 
 // origin is where the requests of a simulation come from.
 type origin struct {
-	proxy  string
-	flow   *route.Flow // nil if no route leads to the cluster
-	call   *call       // set if the requests are those of a filter
-	routed bool        // requests reach the cluster, or may do so by routes that are not known
+	proxy string
+	flow  *route.Flow // nil if no route leads to the cluster
+	call  *call       // set if the requests are those of a filter
+	facts outage.Facts
 
 	chains []*deployment.Chain   // of the proxy that has the flow
 	limits map[string]routeLimit // by cluster
@@ -53,12 +54,15 @@ type origin struct {
 	lacksCDS       bool // see subscription.LacksCDS
 }
 
+// isNeeded reports whether requests reach the cluster, or may do so by routes that are not known.
+func (o origin) isNeeded() bool { return outage.Why.Counts(o.facts) }
+
 // failure is the effect of a cluster's failure.
 func (o origin) failure() Effect {
 	switch {
 	case o.call != nil:
 		return o.call.effect
-	case o.routed:
+	case o.isNeeded():
 		return Failing
 	}
 	return Warning
@@ -144,6 +148,7 @@ func (s withCluster) Assignment(name string) *eds.Resource {
 
 // examineUnrouted examines the clusters that no route has led to. Aggregate clusters come first, and account for their members.
 func (w *walk) examineUnrouted(all []workspace.Assignment) error {
+	followed := maps.Clone(w.examined)
 	for _, aggregates := range []bool{true, false} {
 		for i := range all {
 			a := &all[i]
@@ -154,13 +159,28 @@ func (w *walk) examineUnrouted(all []workspace.Assignment) error {
 
 			o := w.options(a.SimulationOptions(nil))
 			o.Clusters = withCluster{a.Deployment, a.Resource}
-			from := origin{proxy: w.runningProxy(a.File), routed: !w.routesKnown[a.Deployment]}
+			from := origin{proxy: w.runningProxy(a.File), facts: w.factsOfUnreached(a, followed[name])}
 			if err := w.examineTarget(simulate.Target{Cluster: name, Share: 1}, o, from); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// factsOfUnreached is for an assignment that no route has led to. Routes may have led to its cluster, which then has several.
+func (w *walk) factsOfUnreached(a *workspace.Assignment, isClusterFollowed bool) outage.Facts {
+	if isClusterFollowed && len(w.proxies) == 0 { // a running proxy shows which of them it has
+		c := outage.Cluster{Proxy: a.Deployment, Hosts: a.Resource, Fault: outage.FaultOf(a.Resource), Clients: []diag.Client{w.Client}}
+		if facts := outage.Of(c); facts.Reach != outage.Assumed {
+			return facts
+		}
+	}
+
+	if w.routesKnown[a.Deployment] {
+		return outage.Facts{Reach: outage.Unused}
+	}
+	return outage.Facts{Reach: outage.Assumed}
 }
 
 func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin) error {

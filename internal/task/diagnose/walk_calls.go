@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/routing"
 	"github.com/edsctl/edsctl/internal/model/clusterref"
@@ -211,7 +212,7 @@ func (w *walk) examineCalls(p *routing.Proxy, found *calls, o *simulate.Options)
 			continue
 		}
 
-		from, before := origin{proxy: w.runningProxy(p.File), call: &c, routed: true}, len(w.Causes)
+		from, before := origin{proxy: w.runningProxy(p.File), call: &c, facts: outage.Facts{Reach: outage.Certain}}, len(w.Causes)
 		if err := w.examineTarget(simulate.Target{Cluster: c.cluster, Share: 1}, o, from); err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/controlplane"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/dnslookup"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/remedy"
@@ -160,7 +161,7 @@ func (w *walk) explainMissing(p *part) {
 
 // explainMissingTarget accounts for a route to a cluster that its deployment lacks.
 func (w *walk) explainMissingTarget(p *part) {
-	c := p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),
+	c := p.cause(clusterMissing, p.failure(), atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),
 		"define the cluster, or correct its name in the route", p.evidence()...)
 	if p.lacksCDS {
 		c.Fix = subscription.AddCDS
@@ -175,7 +176,7 @@ func (w *walk) explainMissingTarget(p *part) {
 			}
 		}
 		if len(w.proxies) == 0 {
-			c.Effect = Possible
+			c.Effect = weaker(c.Effect, Possible)
 			c.Message = fmt.Sprintf("a route leads to cluster %q, which CDS lacks, so its requests fail unless the bootstrap defines it", p.Name)
 			c.gap = Gap{What: "the static clusters; pass the proxy or its bootstrap too (for a control plane, with --bootstrap)"}
 		}
@@ -201,7 +202,7 @@ func (w *walk) explainEmpty(p *part) {
 
 	state := w.proxies[p.proxy]
 	idle := state != nil && state.ShowsListeners && !state.listens
-	isUnused := !p.routed && w.weightKey(p) == ""
+	isUnused := !p.isNeeded() && w.weightKey(p) == ""
 	if (idle || isUnused) && !w.narrowed() {
 		w.emptyUnused = append(w.emptyUnused, p.Name)
 		return
@@ -231,7 +232,7 @@ func (w *walk) explainEmpty(p *part) {
 		w.gap("whether the assignments of clusters without hosts have arrived", saveLog)
 	}
 
-	if key := w.weightKey(p); key != "" && !p.routed {
+	if key := w.weightKey(p); key != "" && !p.isNeeded() {
 		c.Message += "; it gets requests whenever the runtime key " + key + " is above 0"
 	}
 
@@ -257,7 +258,7 @@ func (w *walk) explainLosses(p *part) (named bool) {
 		}
 	}
 
-	var loss hostload.Loss
+	var loss outage.Loss
 	for _, h := range p.hosts {
 		loss.AddHost(h.Endpoint)
 	}
@@ -270,7 +271,7 @@ func (w *walk) explainLosses(p *part) (named bool) {
 // assumesPanicThreshold reports whether the hosts come from an admin page that does not show the cluster's settings.
 func (p *part) assumesPanicThreshold() bool { return p.proxy != "" && p.resource.Cluster == nil }
 
-func (w *walk) explainPanic(p *part, loss hostload.Loss) {
+func (w *walk) explainPanic(p *part, loss outage.Loss) {
 	share := loss.Total() / p.Share
 	fate := phrase.Percent(share) + " of its requests go to " + p.downHosts(loss)
 	c := p.cause(panicMode, p.failureOf(share), atCluster,
@@ -292,7 +293,7 @@ func (w *walk) explainPanic(p *part, loss hostload.Loss) {
 }
 
 // downHosts names the hosts behind a loss. A running proxy's unchecked hosts are simulated as draining, but are unhealthy.
-func (p *part) downHosts(loss hostload.Loss) string {
+func (p *part) downHosts(loss outage.Loss) string {
 	switch {
 	case loss.Draining == 0:
 		return "unhealthy ones"
@@ -333,7 +334,7 @@ func (w *walk) explainUnavailable(p *part) (named bool) {
 		}
 		return false
 	}
-	c := p.cause(outsideSubset, Failing, atCluster,
+	c := p.cause(outsideSubset, p.failure(), atCluster,
 		fmt.Sprintf("%s of the requests to cluster %q with %s find no host in a subset", share, p.Name, describeMatch(p.match)),
 		"make the route's metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy", p.evidence()...)
 	c.Fix = cmp.Or(w.labels.Of(p.resource.Assignment).NearMiss(p.resource, p.match), c.Fix)

@@ -7,10 +7,12 @@ import (
 	"slices"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/istio"
 	"github.com/edsctl/edsctl/internal/load/routing"
@@ -38,6 +40,7 @@ func (w *walk) followRoutes(p *routing.Proxy) error {
 	shares := w.newRouteShares()
 	from := w.originOf(p)
 	from.limits = w.routeLimits(p, flows, runtime, o)
+	var neverChosen []origin
 	for _, flow := range flows {
 		w.routes.Add(w.runningProxy(p.File), flow.Name, 1)
 		split := flow.Split(w.Client, runtime, o)
@@ -48,7 +51,11 @@ func (w *walk) followRoutes(p *routing.Proxy) error {
 			w.missingRoutes(p, flow)
 		}
 
-		from.flow = flow
+		from.flow, from.facts = flow, outage.OfRoute(p.Deployment, flow, w.Client)
+		if !from.isNeeded() {
+			neverChosen = append(neverChosen, from)
+			continue
+		}
 		if !w.narrowed() {
 			if split.Unavailable > 0 {
 				w.explainSplit(split, from)
@@ -72,6 +79,11 @@ func (w *walk) followRoutes(p *routing.Proxy) error {
 		}
 	}
 
+	if w.routesKnown[p.Deployment] { // or else an unknown route may lead to their clusters
+		if err := w.examineNeverChosen(neverChosen, shares, runtime, o); err != nil {
+			return err
+		}
+	}
 	w.explainTargets(shares, w.runningProxy(p.File))
 	if w.proxies[p.File] != nil && !w.narrowed() { // validate does not check the routes of a running proxy
 		w.addShadowedRoutes(p, nil)
@@ -80,11 +92,28 @@ func (w *walk) followRoutes(p *routing.Proxy) error {
 	return w.examineCalls(p, found, o)
 }
 
+// examineNeverChosen examines the clusters to which only routes without requests lead.
+func (w *walk) examineNeverChosen(origins []origin, chosen routeShares, runtime map[string]*structpb.Value, o *simulate.Options) error {
+	seen := map[string]bool{}
+	for _, from := range origins {
+		for _, t := range from.flow.Split(w.Client, runtime, o).Targets {
+			if _, isChosen := chosen.clusters[t.Cluster]; isChosen || t.Share == 0 || seen[t.Cluster] {
+				continue
+			}
+			seen[t.Cluster], t.Share, t.Hash = true, 1, nil
+			if err := w.examineTarget(t, o, from); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // originOf returns what the flows of a proxy have in common. It reads the whole bootstrap.
 func (w *walk) originOf(p *routing.Proxy) origin {
 	hasBootstrap := p.Bootstrap != nil && p.Bootstrap.Message != nil
 	return origin{
-		proxy: w.runningProxy(p.File), routed: true, chains: p.Chains(),
+		proxy: w.runningProxy(p.File), facts: outage.Facts{Reach: outage.Certain}, chains: p.Chains(),
 		lacksBootstrap: !hasBootstrap && !p.IsTranslation(), lacksCDS: subscription.LacksCDS(p.Bootstrap),
 	}
 }

@@ -51,7 +51,7 @@ func (w *walk) explainUnused(p *part) explanation {
 	case key != "":
 		return explanation{clusterUnused, fmt.Sprintf("the runtime key %s decides the weight of cluster %q, which has no share by the values in the input", key, name),
 			fmt.Sprintf("look up %s on the proxy's /runtime page, and set it above 0 if the cluster should get requests", key)}
-	case p.routed:
+	case p.isNeeded():
 		return explanation{clusterUnused, "the route gives the cluster no share", "raise the cluster's weight in the route"}
 	}
 	return explanation{clusterUnused, fmt.Sprintf("no route or TCP proxy sends requests to cluster %q", p.Name), "add a route to the cluster, or give it a weight above 0"}

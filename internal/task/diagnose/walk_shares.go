@@ -24,7 +24,7 @@ func (w *walk) explainShares(p *part) {
 	}
 
 	w.selected = true
-	isUnused := !p.routed || p.routeLimit().isOff && w.Request == nil
+	isUnused := p.flow == nil && !p.isNeeded() || p.routeLimit().isOff && w.Request == nil
 	if !w.explainShadowedCluster(p) && isUnused {
 		x := w.explainUnused(p)
 		w.add(p.cause(x.code, Share, atRoute, x.because, x.fix, p.place(nil, "cluster", p.Name)))

@@ -3,7 +3,7 @@ package diagnose
 import (
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -37,7 +37,7 @@ func (w *walk) findServedSubset(t simulate.Target, r *eds.Resource, o simulate.O
 		return nil
 	}
 
-	loss := hostload.LossOf(result)
+	loss := outage.LossOf(result)
 	spills := slices.ContainsFunc(result.Priorities, func(p simulate.Priority) bool { return p.Priority > 0 && p.Share > 0 })
 	if loss.Failed+loss.Draining > 0 || spills {
 		return nil

@@ -165,7 +165,7 @@ func TestDeadRoutes(t *testing.T) {
 		{"old drop of all requests", with("", dropping("100")), with(one, dropping("100")), "review dead-route"},
 		{"two routes to no hosts", with("", empty), with(two, empty), "review dead-route"},
 		{"weight of 0", with("", empty), with(idle, empty), "pass"},
-		{"stub in use", with(one, empty), with(two, empty), "pass"},
+		{"no hosts for an old route either", with(one, empty), with(two, empty), "review dead-route"},
 		{"one more stub", without.edited(web, "resources: []"), with(one, web).edited(web, "resources: []"), "pass"},
 		{"new warning", without, with(one, empty), "review eds-no-endpoints"},
 		{"old rejection", with("", misnamed), with(one, misnamed), "review dead-route"},

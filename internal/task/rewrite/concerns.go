@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -72,7 +73,7 @@ func (v viewpoint) lastingConcern(harm *RefusedError, u *hostload.Update, after 
 	if harm.Allowance > 0 {
 		return concern{overload, text, harm.Allowance, v}
 	}
-	return concern{moreFailures, text, hostload.LossOf(after).Total(), v}
+	return concern{moreFailures, text, outage.LossOf(after).Total(), v}
 }
 
 // warmUpConcerns judges a state in which the new hosts do not yet take their share.
@@ -84,7 +85,7 @@ func (v rehearsedView) warmUpConcerns(state hostload.WarmUp, limit float64) (fou
 	var harm *RefusedError
 	wait := parallel.Go(func() { harm = harmOf(v.before, state.Traffic, limit) })
 	if text := state.Harm(true); text != "" {
-		add(warmUpHarm, text, hostload.LossOf(state.Traffic).Total())
+		add(warmUpHarm, text, outage.LossOf(state.Traffic).Total())
 	}
 	wait()
 

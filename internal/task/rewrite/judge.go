@@ -19,8 +19,8 @@ import (
 type Settings func(*workspace.Assignment) *simulate.Options
 
 // addEffects adds to a report how a new version of the file moves the traffic, and a warning for each kind of harm. It returns
-// the first outage.
-func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outage *Refusal) {
+// the outages.
+func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outages []*Refusal) {
 	for _, p := range pairs {
 		if p.now == nil {
 			continue
@@ -39,10 +39,12 @@ func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outag
 		for _, n := range slices.Concat(summarize(j.concerns), j.hostWarnings(), j.reloadWarnings()) {
 			r.Remarks = withRemark(r.Remarks, Warning(n.About(p.was.Name)))
 		}
-		outage = cmp.Or(outage, j.outage(f))
+		if refusal := j.refuseOutage(f, proposal); refusal != nil {
+			outages = append(outages, refusal)
+		}
 	}
 	r.Effects = diff.MergeEffects(r.Effects)
-	return outage
+	return outages
 }
 
 // judgement compares the versions of an assignment for one cluster.

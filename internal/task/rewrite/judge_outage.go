@@ -1,6 +1,7 @@
 package rewrite
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,7 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -28,18 +29,27 @@ func losesService(t *diff.Traffic) bool {
 }
 
 func isServed(r *simulate.Result) bool {
-	return slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share > 0 && !hostload.IsDown(e.Health) })
+	return slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share > 0 && !outage.IsDown(e.Health) })
 }
 
 func hasLEDS(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLedsClusterLocalityConfig() != nil }
 
-// outage refuses an update that leaves the requests of some viewpoint without a host.
-func (j *judgement) outage(f *File) *Refusal {
-	if len(j.unserved) == 0 || slices.ContainsFunc(j.now.Assignment.GetEndpoints(), hasLEDS) || f.isSpare(j.now) {
+// refuseOutage refuses an update that leaves the requests of some viewpoint without a host.
+func (j *judgement) refuseOutage(f *File, p Proposal) *Refusal {
+	if len(j.unserved) == 0 || slices.ContainsFunc(j.now.Assignment.GetEndpoints(), hasLEDS) {
 		return nil
 	}
-	if !hostload.MayHaveHostInService(j.now.Assignment) {
-		return &Refusal{Kind: Outage, Reason: j.was.Name + " would have no host in service"}
+
+	fault := outage.Refusing // as for an empty subset
+	if !outage.MayHaveHostInService(j.now.Assignment) {
+		fault = outage.FaultOf(j.now.Resource)
+	}
+	needed := grouping.Where(f.clustersOf(j.now, fault, p), func(c outage.Cluster) bool { return outage.Edit.Counts(outage.Of(c)) })
+	switch {
+	case len(needed) == 0:
+		return nil
+	case fault != outage.Refusing:
+		return refuseLastHost(j.was.Name, needed)
 	}
 
 	// The routes of the new version count, because they may have left a subset together with its hosts.
@@ -73,17 +83,48 @@ func (j *judgement) findUnservedWithSmallTables(f *File) error {
 	return err
 }
 
-// isSpare reports whether the cluster of an assignment may lose all its hosts, in every proxy that has it.
-func (f *File) isSpare(a *workspace.Assignment) bool {
+// refuseLastHost refuses to leave an assignment without a host in service.
+func refuseLastHost(name string, needed []outage.Cluster) *Refusal {
+	reason := name + " would have no host in service"
+	for _, c := range needed {
+		if aggregate, found := outage.StrandedAggregate(c); found {
+			reason += fmt.Sprintf(", and no other member of the aggregate cluster %q can serve its requests", aggregate)
+			return &Refusal{Kind: LastMember, Reason: reason, Advice: "first add the new hosts, or give the aggregate cluster another member with hosts"}
+		}
+	}
+	return &Refusal{Kind: Outage, Reason: reason}
+}
+
+// clustersOf returns the cluster of an assignment in every proxy that has it.
+func (f *File) clustersOf(a *workspace.Assignment, fault outage.Fault, p Proposal) []outage.Cluster {
 	name := a.ClusterName()
-	proxies := grouping.Where(f.ws.ClusterDeployments(), func(d *deployment.Deployment) bool { return d != nil && d.Assignment(name) != nil })
+	proxies := grouping.Where(f.ws.ClusterDeployments(), func(d *deployment.Deployment) bool { return d.Assignment(name) != nil })
 	if len(proxies) == 0 || a.Cluster.File == f.Name && len(f.Configs) > 0 { // then the routes may be changing too
 		proxies = []*deployment.Deployment{a.Deployment}
 	}
 
-	return grouping.Every(proxies, func(d *deployment.Deployment) bool {
-		return d != nil && d.Assignment(name) != nil && (d.IsOnlyMember(name) || d.IsIdle(d.Assignment(name), a.Validation.Clients))
+	return grouping.Map(proxies, func(d *deployment.Deployment) outage.Cluster {
+		hosts := cmp.Or(d.Assignment(name), a.Resource)
+		return outage.Cluster{Proxy: d, Hosts: hosts, Fault: fault, Clients: a.Validation.Clients, NewVersion: p.newVersion}
 	})
+}
+
+// newVersion returns a cluster with the hosts that the command gives it.
+func (p Proposal) newVersion(r *eds.Resource) *eds.Resource {
+	file := workspace.AbsPath(r.File)
+	for _, after := range append([]*eds.File{p.After}, p.Together...) {
+		if workspace.AbsPath(after.Name) != file {
+			continue
+		}
+		for _, edited := range after.Own() {
+			if edited.Kind() == eds.KindAssignment && edited.Name == r.Name {
+				changed := *r
+				changed.Assignment = edited.Assignment
+				return &changed
+			}
+		}
+	}
+	return r
 }
 
 // removedCluster refuses a version that lacks a cluster to which routes in other files send requests.
@@ -93,7 +134,7 @@ func (f *File) removedCluster(pairs []versions, after *eds.File) *Refusal {
 	}
 
 	for _, p := range pairs {
-		if p.now != nil || p.was.Cluster == nil || !hostload.MayHaveHostInService(p.was.Assignment) {
+		if p.now != nil || p.was.Cluster == nil || !outage.MayHaveHostInService(p.was.Assignment) {
 			continue
 		}
 		name := p.was.ClusterName()
@@ -118,7 +159,7 @@ func (f *File) emptyDestination(after *eds.File) *Refusal {
 
 	for _, r := range destinations {
 		gains := r.Cluster != nil && slices.Contains(f.gaining, r.ClusterName())
-		if gains && r.Kind() == eds.KindAssignment && !hasUnusedHosts(r) && !hostload.MayHaveHostInService(r.Assignment) {
+		if gains && r.Kind() == eds.KindAssignment && !hasUnusedHosts(r) && !outage.MayHaveHostInService(r.Assignment) {
 			reason := fmt.Sprintf("requests would move to the cluster %q, which has no host in service", r.ClusterName())
 			return &Refusal{Kind: Outage, Reason: reason, Advice: "first add or undrain hosts in that cluster"}
 		}

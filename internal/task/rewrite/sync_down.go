@@ -7,7 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -86,7 +86,7 @@ func costOfHosts(views []viewpoint, without, with *endpointv3.ClusterLoadAssignm
 			return cost, err
 		}
 		takesOver := func(p simulate.Priority) bool { return gainsShare(p.Priority, was, now) }
-		cost.failsMore = cost.failsMore || hostload.CompareFailures(was, now).Rise()
+		cost.failsMore = cost.failsMore || outage.CompareFailures(was, now).Rise()
 		cost.failsOver = cost.failsOver || slices.ContainsFunc(now.Priorities, takesOver)
 	}
 	return cost, nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -113,7 +114,7 @@ func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.Clu
 // harmOf applies the gate's limits to two states. Hosts that are marked as down serve nothing, even if panic sends them
 // requests, so that taking them out overloads no other host.
 func harmOf(was, now *simulate.Result, limit float64) *RefusedError {
-	if failures := hostload.CompareFailures(was, now); failures.Rise() {
+	if failures := outage.CompareFailures(was, now); failures.Rise() {
 		return &RefusedError{Reason: fmt.Sprintf("the share of requests that %s rises (%s)", failures.Fate(), failures.Figures())}
 	}
 	if sharesStayWithin(was, now, limit) {
@@ -139,7 +140,7 @@ func sharesStayWithin(was, now *simulate.Result, factor float64) bool {
 		}
 
 		old := &rest[0]
-		entersService := e.Share > 0 && hostload.IsDown(old.Health)
+		entersService := e.Share > 0 && outage.IsDown(old.Health)
 		if entersService || e.Share > factor*old.Share {
 			return false
 		}
@@ -149,7 +150,7 @@ func sharesStayWithin(was, now *simulate.Result, factor float64) bool {
 }
 
 func withoutDownHosts(r *simulate.Result) *simulate.Result {
-	isUp := func(e simulate.Endpoint) bool { return e.Share == 0 || !hostload.IsDown(e.Health) }
+	isUp := func(e simulate.Endpoint) bool { return e.Share == 0 || !outage.IsDown(e.Health) }
 	if grouping.Every(r.Endpoints, isUp) {
 		return r
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/read/hostfield"
@@ -74,7 +75,7 @@ func (h *syncedHost) isReportedDown() bool {
 // goesDown reports whether the list says that a host is down which the file has in service.
 func (h *syncedHost) goesDown() bool { return h.old != nil && !isDown(h.old) && h.isReportedDown() }
 
-func isDown(e *endpointv3.LbEndpoint) bool { return hostload.IsDown(e.GetHealthStatus().String()) }
+func isDown(e *endpointv3.LbEndpoint) bool { return outage.IsDown(e.GetHealthStatus().String()) }
 
 // planOf returns a plan in which no host is listed yet.
 func planOf(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) *syncPlan {

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -43,7 +44,7 @@ func newRehearsal(p *syncPlan, views []viewpoint, final *endpointv3.ClusterLoadA
 
 // failsInTheEnd reports whether more requests fail after the last run than before this one.
 func (v rehearsedView) failsInTheEnd() bool {
-	return hostload.CompareFailures(v.before, v.final()).Rise()
+	return outage.CompareFailures(v.before, v.final()).Rise()
 }
 
 func (r *rehearsal) simulate(v viewpoint, cla *endpointv3.ClusterLoadAssignment) *simulate.Result {

@@ -25,6 +25,7 @@ const (
 // Proposal is a new version of a file, with what the user has allowed.
 type Proposal struct {
 	After    *eds.File
+	Together []*eds.File // the new versions of all files that the command writes, if it may write several
 	Settings Settings
 	MaxLoad  float64 // above which a warning names a host
 
@@ -51,6 +52,7 @@ const (
 	WrongShape
 	LosesName
 	Outage
+	LastMember // an outage that no command states, because whoever empties a member of an aggregate cluster expects a failover
 	BreaksAssertion
 	CostlyAssertions // the settings are at fault
 )
@@ -67,15 +69,15 @@ type Refusal struct {
 func (f *File) Judge(r *Report, p Proposal) Verdict {
 	verdict := f.Review(p.After, p.Tolerance)
 	pairs := grouping.Where(f.pairs(p.After), func(v versions) bool { return v.now != nil || !f.isCopyOf(v.was) })
-	outage := cmp.Or(f.addEffects(r, pairs, p), f.removedCluster(pairs, p.After), f.emptyDestination(p.After))
+	outages := append(f.addEffects(r, pairs, p), f.removedCluster(pairs, p.After), f.emptyDestination(p.After))
 	if p.StatesOutage {
-		outage = nil
+		outages = grouping.Where(outages, func(refusal *Refusal) bool { return refusal != nil && refusal.Kind == LastMember })
 	}
 
 	// A file that Envoy does not load has errors too, which do not show the cause as well.
 	unloadable := cmp.Or(f.wrongShape(p.After), f.lostName(pairs, p.After))
 	breach := f.judgeAssertions(p.After, &verdict)
-	verdict.Refusal = cmp.Or(unloadable, verdict.Refusal, breach, outage)
+	verdict.Refusal = cmp.Or(unloadable, verdict.Refusal, breach, cmp.Or(outages...))
 	if unloadable != nil {
 		verdict.Errors = nil
 	}

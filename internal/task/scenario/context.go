@@ -70,8 +70,8 @@ type ResultContext struct {
 	// IsUndecided is set if the limits hold for only one weighting. The fields above then describe that without locality weights.
 	IsUndecided bool
 
-	usual   *simulate.Result // see Subject.usual
-	isSpare bool             // see withSpares
+	usual    *simulate.Result // see Subject.usual
+	isExempt bool             // see withExemptions
 	// route names the route of the result, and limitedRoute the one that the capacity is about. Both are empty unless
 	// the routes to the cluster differ.
 	route, limitedRoute string
@@ -146,7 +146,7 @@ func contextOf(s *Subject) (c ResultContext) {
 	c.NodeLocality = simulate.LocalityOf(s.NodeLocality())
 	c.SetsLocalityMode = s.Options.LocalityWeighted != nil
 	c.LacksMetadataMatch = len(s.Arrivals.List) > 0 && !s.Arrivals.HaveRoutes && s.Options.MetadataMatch == nil
-	c.usual, c.isSpare = s.usual, s.isSpare
+	c.usual, c.isExempt = s.usual, s.isExempt
 	if len(s.Arrivals.List) > 1 {
 		c.route = s.followed.Route()
 		c.limitedRoute = c.route

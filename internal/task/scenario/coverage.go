@@ -5,35 +5,34 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/deployment"
-	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// withSpares returns the subjects with those marked to which MaxFailed does not apply: a cluster whose routes all have a weight
-// of 0, a member of aggregate clusters that are judged in its place, and a cluster whose hosts validate takes for placeholders.
-func withSpares(subjects []Subject) []Subject {
-	isSimulated := grouping.Set(subjects, Subject.cluster)
-	isLeftOut := func(aggregate *eds.Cluster) bool { return !isSimulated[aggregate.Message.GetName()] }
+// withExemptions returns the subjects with those marked to which MaxFailed does not apply, because their failures are no outage.
+// An aggregate cluster among the subjects is judged in place of its members.
+func (p *Plan) withExemptions(subjects []Subject) []Subject {
+	simulated := grouping.Set(subjects, Subject.cluster)
+	isSimulated := func(cluster string) bool { return simulated[cluster] }
 
 	subjects = slices.Clone(subjects)
 	for i, s := range subjects {
-		d, _ := s.Options.Clusters.(*deployment.Deployment)
-		if name := s.cluster(); name != "" {
-			hasOnlyAggregates := d.IsOnlyMember(name) && !d.MayCall(name) && !d.HasUnknownRoutes()
-			isCovered := hasOnlyAggregates && !slices.ContainsFunc(d.AggregatesOver(name), isLeftOut)
-			subjects[i].isSpare = isCovered || d.IsIdle(s.Resource, []diag.Client{s.Client}) || hasPlaceholders(d, s.Resource)
+		if s.cluster() == "" {
+			continue
 		}
+		d, _ := s.Options.Clusters.(*deployment.Deployment)
+		c := outage.Cluster{Proxy: d, Hosts: s.Resource, Fault: outage.FaultOf(s.Resource), Clients: []diag.Client{s.Client}, IsJudged: isSimulated}
+
+		// The result of an aggregate cluster is for requests without metadata, so it does not show an empty subset.
+		isAsWritten := p.Failures == "" && !HasWhatIfs(s.Options)
+		if isAsWritten && s.Arrivals.HaveRoutes && outage.MayHaveHostInService(s.Resource.Assignment) {
+			c.Fault, c.IsJudged = outage.Refusing, nil
+		}
+		subjects[i].isExempt = !outage.Simulate.Counts(outage.Of(c))
 	}
 	return subjects
-}
-
-func hasPlaceholders(d *deployment.Deployment, r *eds.Resource) bool {
-	noStandIn := func(*deployment.Deployment, *eds.Cluster) bool { return false }
-	return failover.ReachesNoHost(r) && route.DemandFor(d, r, noStandIn).AllowsPlaceholders(r)
 }
 
 // cluster returns the name of the subject's cluster. It is empty for a route, and if the cluster is unknown.
@@ -44,10 +43,10 @@ func (s Subject) cluster() string {
 	return s.Resource.ClusterName()
 }
 
-// noteSpares says where MaxFailed would have been exceeded.
-func (o *Outcome) noteSpares() {
+// noteExemptions says where MaxFailed would have been exceeded.
+func (o *Outcome) noteExemptions() {
 	for i, r := range o.Results {
-		if !o.contexts[i].isSpare || !hasShares(r) {
+		if !o.contexts[i].isExempt || !hasShares(r) {
 			continue
 		}
 		if excess, _ := excessFailures(r, o.contexts[i].FailUndetected, o.plan.MaxFailed); len(excess) > 0 {

@@ -62,7 +62,7 @@ func (p *Plan) checkLimits(r *simulate.Result, c *ResultContext) (violations []V
 	if p.Capacity > 0 {
 		violations = onRoute(c.limitedRoute, overloadViolations(cmp.Or(c.usual, r))...)
 	}
-	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 && !c.isSpare {
+	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 && !c.isExempt {
 		c.ExceedsMaxFailed = true
 		c.ExceedsAsSimulated = asSimulated
 		message := fmt.Sprintf("more than %s of requests fail%s", phrase.ExactPercent(*p.MaxFailed), orDropped(r))

@@ -49,7 +49,7 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 		return recheckError{err}
 	}
 	o.Violations = append(o.Violations, underLoad...)
-	o.noteSpares()
+	o.noteExemptions()
 
 	o.Failure = o.firstFailure()
 	if o.Failure != "" {

@@ -67,7 +67,7 @@ func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	}
 
 	if p.MaxFailed != nil && !p.ChecksSpares {
-		subjects = withSpares(subjects)
+		subjects = p.withExemptions(subjects)
 	}
 
 	out, err := p.run(ctx, subjects)

@@ -37,7 +37,7 @@ type Subject struct {
 	SimulatorFor func(route.Arrival) Simulator
 
 	followed route.Arrival
-	isSpare  bool // see withSpares
+	isExempt bool // see withExemptions
 	// usual is the result that the capacity is about, if that of another route is shown.
 	usual *simulate.Result
 }

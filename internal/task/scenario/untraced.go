@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -43,7 +43,7 @@ func LeaveClusterToFilter(r *simulate.Result, cluster string, share float64) {
 // has moved. The cluster is "" in its own result.
 func untrace(r *simulate.Result, cluster string, untraced, lost float64) float64 {
 	isUp := func(e simulate.Endpoint) bool {
-		return e.Cluster == cluster && !IsDead(&e) && !hostload.IsDown(e.Health)
+		return e.Cluster == cluster && !IsDead(&e) && !outage.IsDown(e.Health)
 	}
 	if untraced == 0 || !slices.ContainsFunc(r.Endpoints, isUp) {
 		return 0

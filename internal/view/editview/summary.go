@@ -7,7 +7,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/task/rewrite"
 	"github.com/edsctl/edsctl/internal/view/diffview"
 	"github.com/edsctl/edsctl/internal/view/layout"
@@ -29,17 +29,17 @@ func editSummary(r *rewrite.Report) (page layout.Blocks) {
 // effectInBrief says how much of an assignment's traffic moves and fails, for the client and subset that are affected most.
 func effectInBrief(name string, effects []diff.EditEffect) (parts []string) {
 	var moved float64
-	var worst hostload.Loss
+	var worst outage.Loss
 	for _, e := range layout.PointersTo(effects) {
 		if e.Assignment != name || e.NewVerdict != diag.Accept {
 			continue
 		}
 		for _, t := range e.Modes() {
 			moved = max(moved, diffview.MovedTraffic(t))
-			if t.Before == nil || t.After == nil || !hostload.CompareFailures(t.Before, t.After).Rise() {
+			if t.Before == nil || t.After == nil || !outage.CompareFailures(t.Before, t.After).Rise() {
 				continue
 			}
-			if loss := hostload.LossOf(t.After); loss.Total() > worst.Total() {
+			if loss := outage.LossOf(t.After); loss.Total() > worst.Total() {
 				worst = loss
 			}
 		}

@@ -309,7 +309,7 @@ func describeAspects(proxy *drift.Proxy) string {
 	if slices.Contains(proxy.Aspects, drift.Endpoints) {
 		others = append(others, drift.UncomparedHostFields)
 	}
-	if slices.Contains(proxy.Aspects, drift.Listeners) {
+	if proxy.FollowsPeers {
 		others = append(others, "the settings of listeners")
 	}
 	others = append(others, "the drop rate in effect") // no page shows it, and a removed drop can stay active

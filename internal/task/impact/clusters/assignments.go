@@ -121,8 +121,27 @@ func (c *Comparer) listChanges(u *update) (*result.Result, error) {
 		r.Changes = append(r.Changes, c.Located(change, side.Place{}, side.ClusterPlace(u.New)))
 	}
 	describeExistence(r, u.Pair)
+	if !r.MayAffectRequests() && isNewlyIgnored(u) {
+		const text = "Envoy no longer loads the assignment from its file"
+		r.Changes = append(r.Changes, diff.Change{Kind: result.KindFile, Text: text, Effect: diff.Computed, File: u.New.File, Line: u.New.Start().Line})
+	}
 	c.reviewLostCDS(r, u)
 	return r, err
+}
+
+// isNewlyIgnored reports whether Envoy accepts the old version of an assignment, and takes nothing from the text of the new one.
+func isNewlyIgnored(u *update) bool {
+	if u.Old == nil || u.New == nil || !match.IncludesEnvoy(u.Clients()) {
+		return false
+	}
+	if len(u.New.Problems)+len(u.New.Around) == 0 { // most have none, and need no validation
+		return false
+	}
+
+	verdictOn := func(a *workspace.Assignment) diag.VerdictKind {
+		return a.Validator().Whole(a.Resource, diag.Envoy)[diag.Envoy].Kind
+	}
+	return verdictOn(u.NewUse) == diag.Ignored && verdictOn(u.OldUse) == diag.Accept
 }
 
 // checkChanges adds the reasons that need no simulation.

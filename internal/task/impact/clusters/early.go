@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
@@ -85,7 +86,7 @@ func reviewEarlyFailures(r *result.Result, early, final []measure.HostGroup) {
 	}
 
 	for _, g := range early {
-		f := hostload.CompareFailures(g.Traffic.Before, g.Traffic.After)
+		f := outage.CompareFailures(g.Traffic.Before, g.Traffic.After)
 		if !f.Rise() || staysFailing[g.Subset] {
 			continue
 		}

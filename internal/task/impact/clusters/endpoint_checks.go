@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -67,7 +68,7 @@ func reviewUnmarked(r *result.Result, p diff.Pair) {
 			continue
 		}
 		was, now := hostload.HostAt(p.Old, change.OldPath).GetHealthStatus(), hostload.HostAt(p.New, change.NewPath).GetHealthStatus()
-		if was == corev3.HealthStatus_DRAINING || !hostload.IsDown(was.String()) || now != corev3.HealthStatus_UNKNOWN {
+		if was == corev3.HealthStatus_DRAINING || !outage.IsDown(was.String()) || now != corev3.HealthStatus_UNKNOWN {
 			continue
 		}
 		if len(addresses) == 0 {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -79,7 +79,7 @@ func targetsReaching(p *side.Proxy, cluster string) (targets []simulate.Target) 
 // servesAll reports whether all requests of a target are known to reach a host. The shares show neither circuit breakers nor
 // the subsets that a filter chooses.
 func servesAll(p *side.Proxy, t simulate.Target, outcome *simulate.Result) bool {
-	if !outcome.Accepted() || hostload.LossOf(outcome).Total()+outcome.Untraced > result.Negligible {
+	if !outcome.Accepted() || outage.LossOf(outcome).Total()+outcome.Untraced > result.Negligible {
 		return false
 	}
 

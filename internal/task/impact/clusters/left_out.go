@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -51,7 +52,7 @@ func keepsCapacity(r *result.Result, p diff.Pair) bool {
 }
 
 func hostsInService(r *eds.Resource) []hostload.Host {
-	return slices.DeleteFunc(hostload.HostsOf(r), func(h hostload.Host) bool { return hostload.IsDown(h.GetHealthStatus().String()) })
+	return slices.DeleteFunc(hostload.HostsOf(r), func(h hostload.Host) bool { return outage.IsDown(h.GetHealthStatus().String()) })
 }
 
 // reviewLostCDS reports, in a narrowed comparison, that the file with the cluster of an assignment is gone. The new version is

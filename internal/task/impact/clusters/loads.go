@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
@@ -117,7 +118,10 @@ func (c *Comparer) staysIdle(u *update) bool {
 
 // isIdle is false if the side lacks the proxy that lent the cluster, or has a template that may hold another route.
 func isIdle(s *side.Index, a *workspace.Assignment) bool {
-	return len(s.Templates) == 0 && a.Deployment.IsIdle(a.Resource, a.Validation.Clients) && !a.Cluster.FromFlag
+	if len(s.Templates) > 0 || a.Cluster == nil || a.Cluster.FromFlag {
+		return false
+	}
+	return !outage.Gate.Counts(outage.Of(outage.Cluster{Proxy: a.Deployment, Hosts: a.Resource, Clients: a.Validation.Clients}))
 }
 
 // readsOutsidePaths reports whether a comparison with a revision uses a file that the paths do not include. Both sides may

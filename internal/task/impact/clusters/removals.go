@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
@@ -50,7 +51,7 @@ func (c *Comparer) checkUnused(r *result.Result, removed *eds.Resource) {
 
 // leavesSeed reports whether an assignment without hosts is removed from a file that its cluster still reads. p may be nil.
 func leavesSeed(removed *eds.Resource, p *side.Proxy) bool {
-	wasEmpty := len(hostload.HostsOf(removed)) == 0 && !hostload.MayHaveHostInService(removed.Assignment)
+	wasEmpty := len(hostload.HostsOf(removed)) == 0 && !outage.MayHaveHostInService(removed.Assignment)
 	return wasEmpty && removed.IsLoadedByPath() && p != nil && p.Assignment(removed.ClusterName()) != nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/labelindex"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
@@ -155,7 +156,7 @@ func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, 
 
 // harmTo compares the results for the requests of one route.
 func (u *update) harmTo(s route.Selection, before, after *simulate.Result) (_ result.SubsetHarm, found bool) {
-	failures := hostload.CompareFailures(before, after)
+	failures := outage.CompareFailures(before, after)
 	matches := grouping.Map(s.Subsets, func(subset route.Subset) map[string]any { return subset.Match })
 	switch {
 	case !measure.OnlyLacksHosts(before, after):
@@ -174,7 +175,7 @@ func (u *update) poolHarms() ([]result.SubsetHarm, error) {
 		return nil, err
 	}
 
-	failures := hostload.CompareFailures(before, after)
+	failures := outage.CompareFailures(before, after)
 	losesAll := failures.After > 1-result.Negligible && after.Dropped < 1-result.Negligible
 	dropsMore := u.showsPolicy() && after.Dropped > before.Dropped+result.Negligible
 	areAllJudged := u.showsPolicy() && u.routes.showAllRequests() // by routeHarms, which knows what ignores drops
@@ -219,7 +220,7 @@ func (u *update) emptiedSubsetHarms() ([]result.SubsetHarm, error) {
 		if err != nil {
 			return nil, err
 		}
-		if failures := hostload.CompareFailures(before, after); failures.Rise() {
+		if failures := outage.CompareFailures(before, after); failures.Rise() {
 			return []result.SubsetHarm{{Kind: result.SubsetEmptied, Failures: failures, Subset: name}}, nil
 		}
 	}

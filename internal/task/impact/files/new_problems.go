@@ -30,20 +30,25 @@ func (c *Comparer) checkNewVersion(p result.FilePair) {
 		before, after := watched()
 		return seemsGenerated(file, before, after)
 	}
+	isNewBootstrap := p.Old == nil && c.BothWhole() && len(p.New.Bootstraps()) > 0
 	for _, f := range match.NewlyTolerated(c.Old, c.New, p) {
 		use := match.PathUse{File: p.New, Path: f.Text}
 		absence := c.New.Workspace.Absence(f.Text)
 		switch isMissingFile := f.Rule != side.RuleUnknownField; {
 		case isMissingFile && c.Unlinked.Paths[use]:
 			c.reviewUnlinked(use, *f.Finding)
-		case isMissingFile && (p.Old != nil || absence != ""):
+		case isMissingFile && (p.Old != nil || absence != "" || isNewBootstrap):
 			change := diff.Change{
 				Kind: result.KindFile, Field: result.ReasonMissingFile, Text: cmp.Or(absence, f.Message),
 				Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line,
 			}
 			r.Changes = append(r.Changes, change)
 			reason := result.NewReason(result.ReasonMissingFile, r.Name, change, change.Text)
-			if absence == "" && isGenerated(f.Text) {
+			switch {
+			case absence != "":
+			case isNewBootstrap:
+				reason = reason.ForReview("the file exists where the new proxy runs").WithCheckShown()
+			case isGenerated(f.Text):
 				reason = reason.ForReview("it is generated like the other files of its directory, before Envoy needs it").WithCheckShown()
 			}
 			r.AddReason(reason)

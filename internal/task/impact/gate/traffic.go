@@ -7,8 +7,8 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -31,9 +31,9 @@ const (
 type trafficHarm struct {
 	kind     harmKind
 	traffic  *diff.Traffic
-	share    float64           // of the requests that are lost or move
-	idle     float64           // for busyShiftOverLimit, the share that moves without load
-	failures hostload.Failures // for moreFailures
+	share    float64         // of the requests that are lost or move
+	idle     float64         // for busyShiftOverLimit, the share that moves without load
+	failures outage.Failures // for moreFailures
 
 	// These are set only if the cluster is unknown.
 	needsWeights bool         // the harm occurs only with locality weights
@@ -89,7 +89,7 @@ func countedShift(r *result.Result, t *diff.Traffic, shift result.Shift, p Polic
 
 // newlyLost is the share of the requests that only move because they fail. They are reported once, as failures.
 func newlyLost(t *diff.Traffic) float64 {
-	failures := hostload.CompareFailures(t.Before, t.After)
+	failures := outage.CompareFailures(t.Before, t.After)
 	return max(0, failures.After-failures.Before)
 }
 
@@ -103,7 +103,7 @@ func trafficHarms(r *result.Result, t *diff.Traffic, moved float64, maxShift *fl
 		return nil
 	}
 
-	failures := hostload.CompareFailures(t.Before, t.After)
+	failures := outage.CompareFailures(t.Before, t.After)
 	if failures.Rise() {
 		harms = append(harms, trafficHarm{kind: moreFailures, traffic: t, share: failures.After, failures: failures})
 	}
@@ -138,7 +138,7 @@ func clientClause(r *result.Result, t *diff.Traffic) string {
 	return whenSettled(r)
 }
 
-func moreFailuresReason(r *result.Result, f hostload.Failures, clause string) result.Reason {
+func moreFailuresReason(r *result.Result, f outage.Failures, clause string) result.Reason {
 	message := fmt.Sprintf("more requests of %s %s%s: %s", result.TheSubject, f.Fate(), clause, f.Figures())
 	return result.NewReason(result.ReasonFailures, r.Name, r.FirstComputedChange(), message).WithFigure(f.After).CausedBy(r.Edit)
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -39,7 +39,7 @@ func TargetFailsMore(p match.ProxyPair, t simulate.Target, client diag.Client) (
 	if err := errors.Join(oldErr, err); err != nil {
 		return false, err
 	}
-	return hostload.CompareFailures(before, after).Rise(), nil
+	return outage.CompareFailures(before, after).Rise(), nil
 }
 
 // ReplacedClusters is a set of clusters in which some have another assignment.

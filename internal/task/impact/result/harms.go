@@ -1,12 +1,14 @@
 package result
 
-import "github.com/edsctl/edsctl/internal/engine/hostload"
+import (
+	"github.com/edsctl/edsctl/internal/engine/outage"
+)
 
 // SubsetHarm is what a change does to the requests that select a subset, before it is worded.
 type SubsetHarm struct {
 	Kind          SubsetHarmKind // decides the wording and the level
 	Route, Subset string         // either is "" if the harm is not limited to one
-	Failures      hostload.Failures
+	Failures      outage.Failures
 	Check         string // what would spare the requests, for RouteMayFail
 }
 

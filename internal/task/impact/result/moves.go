@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -30,7 +30,7 @@ func (h hostMove) latest() *simulate.Endpoint { return cmp.Or(h.now, h.was) }
 
 // leaves reports whether a host that served is taken out, as by a drain or a new label. A standby that is relieved is not.
 func (h hostMove) leaves() bool {
-	return h.now == nil || hostload.IsDown(h.now.Health) || h.after == 0 && h.was.Priority == 0
+	return h.now == nil || outage.IsDown(h.now.Health) || h.after == 0 && h.was.Priority == 0
 }
 
 // pool is a priority of a cluster, or a part of it.

@@ -61,6 +61,8 @@ const (
 	//
 	// REVIEW: in a narrowed comparison without `--base`, the CDS file with the cluster is gone.
 	//
+	// REVIEW: a new bootstrap names a file that is missing.
+	//
 	// REVIEW: a new EDS or RDS file is missing, but so are all the others in its directory, so another program
 	// probably generates them.
 	ReasonMissingFile = "missing-file"

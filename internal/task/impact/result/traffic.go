@@ -6,8 +6,8 @@ import (
 
 	"github.com/edsctl/edsctl/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -46,7 +46,7 @@ func (r *Result) IsRejected() bool {
 
 // FailsMore reports whether the client accepts the new version, and more of its requests fail.
 func FailsMore(t diff.Traffic) bool {
-	return IsAccepted(&t) && hostload.CompareFailures(t.Before, t.After).Rise()
+	return IsAccepted(&t) && outage.CompareFailures(t.Before, t.After).Rise()
 }
 
 // SettledTraffic is the traffic once the removed hosts are gone, which is what the gate judges.

@@ -121,7 +121,7 @@ func (c *Comparer) runtimeChanges(p match.ProxyPair, at side.Place) (changes []d
 		key := d.NewPath[0].Name
 		change := diff.Change{Kind: diff.Bootstrap, Field: "runtime key " + key, Old: d.Old, New: d.New, Effect: diff.NotComputed}
 		isSimulated := p.New.Complete() && slices.Contains(simulate.RuntimeKeys(), key)
-		if isSimulated || p.New.RoutesRead(key) {
+		if isSimulated || p.New.RoutesRead(key) || c.hasSimulated(change, at.File) {
 			change.Effect = diff.Computed
 		} else if fieldclass.RuntimeKey(key) == fieldclass.Irrelevant {
 			change.Effect = diff.NoEffect
@@ -129,6 +129,14 @@ func (c *Comparer) runtimeChanges(p match.ProxyPair, at side.Place) (changes []d
 		changes = append(changes, c.Located(change, side.Place{}, at.Join(p.New.RuntimePath(key))))
 	}
 	return changes
+}
+
+// hasSimulated reports whether the traffic of a cluster shows the change of a runtime key of its own, as for maintenance mode.
+func (c *Comparer) hasSimulated(key diff.Change, file string) bool {
+	isKey := func(shown diff.Change) bool {
+		return shown.Field == key.Field && shown.File == file && shown.Effect == diff.Computed
+	}
+	return slices.ContainsFunc(c.Report.Results, func(r *result.Result) bool { return slices.ContainsFunc(r.Changes, isKey) })
 }
 
 // listedWithCluster reports whether a change of a bootstrap is already shown with a cluster whose traffic it moves.

@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
@@ -25,7 +25,7 @@ var blackHole = lazy.Regexp(`(?i)black[-_]?hole`)
 
 // targetLoss is what the requests for a target lose.
 type targetLoss struct {
-	hostload.Loss
+	outage.Loss
 	isUndefined bool
 	cause       *diag.Finding // why the client has no assignment for the cluster, or nil
 }
@@ -94,7 +94,7 @@ func (c *Comparer) newLoss(t newTarget) (targetLoss, error) {
 	}
 
 	isEmpty := len(outcome.Endpoints) == 0 && !loss.isUndefined
-	isStub := isEmpty && (t.proxies.Old.RoutesToCluster(t.Cluster) || measure.IsOneMoreStub(t.proxies, t.Cluster))
+	isStub := isEmpty && measure.IsOneMoreStub(t.proxies, t.Cluster)
 	hasNewError := !outcome.Accepted() && loss.cause != nil && c.Errors.AgeOf(t.client, loss.cause) > match.AgeOld
 	if isStub || hasNewError {
 		return targetLoss{}, nil
@@ -121,7 +121,7 @@ func lossAt(p *side.Proxy, outcome *simulate.Result, client diag.Client) targetL
 		return targetLoss{}
 	}
 
-	loss := targetLoss{Loss: hostload.LossOf(outcome), isUndefined: p.Lacks(outcome.Name), cause: outcome.Cause}
+	loss := targetLoss{Loss: outage.LossOf(outcome), isUndefined: p.Lacks(outcome.Name), cause: outcome.Cause}
 	for _, cluster := range outcome.Clusters {
 		if cluster.Untraced == 0 || cluster.Aggregate != "" { // another member may take over
 			continue

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
@@ -237,7 +238,7 @@ func (c *chainComparison) doubtMissingClusters(r *result.Result) {
 		return
 	}
 	old := c.proxies.Old
-	failures := hostload.CompareFailures(r.Traffic[i].Before, r.Traffic[i].After)
+	failures := outage.CompareFailures(r.Traffic[i].Before, r.Traffic[i].After)
 	var names []string
 	for _, cluster := range r.Traffic[i].After.Clusters {
 		mayBeStatic := old.Assignment(cluster.Name) == nil
@@ -346,7 +347,7 @@ func differs(t diff.Traffic) bool {
 		return true
 	}
 
-	failureChange := math.Abs(hostload.LossOf(t.After).Total() - hostload.LossOf(t.Before).Total())
+	failureChange := math.Abs(outage.LossOf(t.After).Total() - outage.LossOf(t.Before).Total())
 	return result.MovesOf(&t).Total() > result.Negligible || failureChange > result.Negligible
 }
 

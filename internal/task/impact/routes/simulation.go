@@ -7,8 +7,8 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
@@ -117,7 +117,7 @@ func rejectedClusterReason(p match.ProxyPair, was *node, cluster string, f *diag
 	}
 
 	reason.Message += ", whose EDS file has no assignment"
-	wasServed := !answersWithError(was) && hostload.LossOf(t.Before).Total() < 1-result.Negligible
+	wasServed := !answersWithError(was) && outage.LossOf(t.Before).Total() < 1-result.Negligible
 	if !wasServed || !measure.ShouldListHosts(p, cluster) {
 		return reason.ForReview("another program fills the file")
 	}

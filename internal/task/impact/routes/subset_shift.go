@@ -8,7 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/diff"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/outage"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
@@ -136,6 +136,6 @@ func mayBeSameSubset(p match.ProxyPair, was, now simulate.Target) (bool, error) 
 
 	served := measure.SharesByAddress(before)
 	isShared := func(e simulate.Endpoint) bool { return served[e.Address] > 0 && e.Share > 0 }
-	staysInService := func(e simulate.Endpoint) bool { return served[e.Address] > 0 && !hostload.IsDown(e.Health) }
+	staysInService := func(e simulate.Endpoint) bool { return served[e.Address] > 0 && !outage.IsDown(e.Health) }
 	return slices.ContainsFunc(after.Endpoints, isShared) || !slices.ContainsFunc(after.Endpoints, staysInService), nil
 }

@@ -1,6 +1,12 @@
-package hostload
+package outage
 
-import "github.com/edsctl/edsctl/pkg/simulate"
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
 
 // negligible is the largest share that is taken for a rounding error.
 const negligible = 1e-9
@@ -67,7 +73,37 @@ func compareLosses(before, after Loss) Failures {
 	return Failures{Before: before.Total(), After: after.Total(), counted: counted}
 }
 
-// IsDown reports whether a health_status marks a host as down or as being shut down.
-func IsDown(health string) bool {
-	return health == "UNHEALTHY" || health == "TIMEOUT" || health == "DRAINING"
+// Fate says what happens to the requests that Total counts, such as "fail or are dropped".
+func (l Loss) Fate() string { return l.nameParts("fail") }
+
+// Fate says what happens to the requests that Before and After count.
+func (f Failures) Fate() string {
+	if f.onlyUnsent {
+		return f.counted.nameParts("find no endpoint")
+	}
+	return f.counted.Fate()
+}
+
+// Figures returns a text such as "0% -> 10%". If that is not the whole loss, it also gives the rest.
+func (f Failures) Figures() string {
+	before, after := phrase.Percent(f.Before), phrase.Percent(f.After)
+	if f.leftOut <= negligible {
+		return before + " -> " + after
+	}
+	return fmt.Sprintf("from %s to %s, and another %s go to endpoints marked as down", before, after, phrase.Percent(f.leftOut))
+}
+
+func (l Loss) nameParts(failed string) string {
+	var parts []string
+	if l.Failed > negligible {
+		parts = append(parts, failed)
+	}
+	if l.Dropped > negligible {
+		parts = append(parts, "are dropped")
+	}
+	if l.Draining > negligible {
+		parts = append(parts, "go to draining endpoints")
+	}
+
+	return cmp.Or(phrase.Series(parts, " or "), failed)
 }

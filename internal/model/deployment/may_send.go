@@ -8,38 +8,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// IsIdle reports whether routes name the cluster of an assignment, all with a written weight of 0, and nothing else in the input
-// may send requests to its hosts. A cluster that no route names is not idle, because its routes may be elsewhere. d may be nil.
-func (d *Deployment) IsIdle(r *eds.Resource, clients []diag.Client) bool {
-	if d == nil || r.Cluster == nil {
-		return false
-	}
+// Peers returns the deployments that were linked together with d, including d.
+func (d *Deployment) Peers() []*Deployment { return d.set.Deployments }
 
-	cluster := r.ClusterName()
-	users := d.UsersOf(cluster)
-	hasWeight := func(p *Deployment) bool { return slices.ContainsFunc(p.Senders(cluster), Sender.MayHaveWeight) }
-	if slices.ContainsFunc(users, hasWeight) {
-		return false
-	}
-	if !haveSameHosts(d.Assignment(cluster), r) { // the routes are linked with another version of the hosts
-		return false
-	}
-
-	var senders []Sender
-	all := slices.Concat(users, d.set.Deployments)
-	for i, p := range all {
-		if i < len(users) || haveSameHosts(p.Assignment(cluster), r) {
-			senders = append(senders, p.Senders(cluster)...)
-		}
-	}
-	if slices.Contains(clients, diag.GRPC) && !slices.ContainsFunc(senders, Sender.mayServeGRPC) {
-		return false
-	}
-	return len(senders) > 0 && !slices.ContainsFunc(all, func(p *Deployment) bool { return p.maySendTo(r) })
+// HasHostsOf reports whether the proxy gives the cluster of an assignment that very assignment.
+func (d *Deployment) HasHostsOf(r *eds.Resource) bool {
+	return haveSameHosts(d.Assignment(r.ClusterName()), r)
 }
 
-// mayServeGRPC is false for the routes of an Envoy's listener, which say nothing about gRPC clients.
-func (s Sender) mayServeGRPC() bool {
+// MayServeGRPC is false for the routes of an Envoy's listener, which say nothing about gRPC clients.
+func (s Sender) MayServeGRPC() bool {
 	return s.Chain.Listener == nil || s.Chain.Listener.GetApiListener() != nil
 }
 
@@ -47,8 +25,8 @@ func haveSameHosts(cluster, hosts *eds.Resource) bool {
 	return cluster != nil && cluster.Kind() == eds.KindAssignment && cluster.File == hosts.File && cluster.Name == hosts.Name
 }
 
-// maySendTo reports whether a proxy may give requests to some hosts, whether or not it was linked with them.
-func (d *Deployment) maySendTo(hosts *eds.Resource) bool {
+// MaySendTo reports whether a proxy may give requests to some hosts, whether or not it was linked with them.
+func (d *Deployment) MaySendTo(hosts *eds.Resource) bool {
 	name := hosts.ClusterName()
 	isUndefined := d.Assignment(name) == nil // its file may be merged with the one that has the cluster
 	if isUndefined && (len(d.Senders(name)) > 0 || !d.Lacks(name)) && d.mayUse(name) {
