@@ -168,6 +168,7 @@ func (d *division) compareEnvironment(e environment, shared map[string]bool) (*r
 	}
 
 	o := d.options
+	o.Owners = d.owners
 	switch {
 	case e[0] == nil:
 		o.Former = d.formerVersions(sides[1])

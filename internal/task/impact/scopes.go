@@ -33,6 +33,7 @@ type division struct {
 	// hasPlain has the names of the plain files with configuration, and renames pairs the files of the whole sides.
 	hasPlain [2]func() map[string]bool
 	renames  func() match.FileTable
+	owners   match.HostOwners // among the old plain files
 
 	// The pairs record here what they have compared, so that the remaining files need not account for it.
 	compared   []*workspace.File
@@ -58,6 +59,7 @@ func divide(before, after side.Side, o match.Options) *division {
 		}
 		d.hasPlain[i] = sync.OnceValue(d.plain[i].ConfigurationNames)
 	}
+	d.owners = match.OwnersAmong(func() []workspace.Assignment { return d.plain[0].Assignments })
 	return d
 }
 
@@ -85,7 +87,7 @@ func (d *division) compareRemaining() (*result.Report, error) {
 	}
 
 	o := d.options
-	o.Departures = d.plain[1].Departures()
+	o.Departures, o.Owners = d.plain[1].Departures(), d.owners
 	if o.Checkout != nil {
 		o.Checkout = new(*o.Checkout)
 		o.Checkout.Built, o.Checkout.Reported = d.compared, d.referenced

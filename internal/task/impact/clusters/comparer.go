@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -14,15 +15,18 @@ import (
 type Comparer struct {
 	*match.Comparison
 
-	updates     []*update           // one for each of the comparison's
-	owners      map[string][]string // the old assignments of each address; see otherOwner
-	leavesPaths func() bool         // see readsOutsidePaths
+	updates     []*update        // one for each of the comparison's
+	owners      match.HostOwners // on the old side
+	leavesPaths func() bool      // see readsOutsidePaths
 }
 
 // New returns the steps for a comparison.
 func New(c *match.Comparison) *Comparer {
 	updates := grouping.Map(c.Updates, func(u *match.Update) *update { return &update{Update: u} })
-	steps := &Comparer{Comparison: c, updates: updates}
+	steps := &Comparer{Comparison: c, updates: updates, owners: c.Owners}
+	if steps.owners == nil {
+		steps.owners = match.OwnersAmong(func() []workspace.Assignment { return c.Old.Assignments })
+	}
 	steps.leavesPaths = sync.OnceValue(steps.readsOutsidePaths)
 	return steps
 }

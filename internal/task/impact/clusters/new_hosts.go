@@ -63,18 +63,7 @@ func (c *Comparer) reviewTakenHosts(r *result.Result, p diff.Pair) {
 
 // otherOwner returns the name of another assignment that had an address on the old side, or "".
 func (c *Comparer) otherOwner(address string, p diff.Pair) string {
-	if len(c.Old.Assignments) < 2 {
-		return ""
-	}
-	if c.owners == nil {
-		c.owners = map[string][]string{}
-		for _, a := range c.Old.Assignments {
-			for _, h := range hostload.HostsOf(a.Resource) {
-				c.owners[h.Address()] = append(c.owners[h.Address()], a.Name)
-			}
-		}
-	}
-	names := c.owners[address]
+	names := c.owners(address)
 	if len(names) == 0 || slices.Contains(names, p.Old.Name) { // another proxy's copy of the cluster has it already
 		return ""
 	}
