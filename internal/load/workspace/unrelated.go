@@ -23,8 +23,8 @@ var envoySigns = sync.OnceValue(func() *skim.WordScanner {
 		"static_resources", "dynamic_resources", "clusters:", "listeners:", "cds_config", "lds_config", "ads_config",
 		// Typed messages and responses.
 		"@type:", "type_url", "googleapis.com/envoy", "version_info", "removed_resources", "resources: nonce:", "resources:[",
-		// Assignments, also with a misspelt name or list.
-		"cluster_name", "load_assignment", "lb_endpoint", "named_endpoints", "locality:", "load_balancing_weight", "leds_cluster",
+		// Assignments, also with a misspelt name or list. See also mayNameAssignment.
+		"load_assignment", "lb_endpoint", "named_endpoints", "locality:", "load_balancing_weight", "leds_cluster",
 		"drop_overloads", "overprovisioning_factor", "disable_overprovisioning", "endpoint_stale_after", "weighted_priority_health",
 		// Clusters.
 		"eds_cluster_config", "lb_policy", "load_balancing_policy", "dns_lookup_family", "cluster_type:", "connect_timeout: type:",
@@ -48,7 +48,23 @@ func mayHoldEnvoy(name string, text []byte) bool {
 	}
 
 	isHostList := skim.ContainsAny(head, "::", "OUTLIER", "OK", "FAILED") && hoststatus.IsText(head)
-	return envoySigns().Match(text) || hidesLetter(text) || isHostList || isStats(name, text)
+	return envoySigns().Match(text) || mayNameAssignment(text) || hidesLetter(text) || isHostList || isStats(name, text)
+}
+
+var clusterNameSign = sync.OnceValue(func() *skim.WordScanner { return skim.NewWordScanner("cluster_name") })
+
+// mayNameAssignment reports whether a text has cluster_name where it may be an assignment's. Many other programs use that word, so
+// a large text is judged by its top-level keys.
+func mayNameAssignment(text []byte) bool {
+	const large = 64 << 10
+	if hasWord := clusterNameSign().Match(text); !hasWord || len(text) < large {
+		return hasWord
+	}
+
+	keys, areKnown := skim.TopKeys(text)
+	return !areKnown || slices.ContainsFunc(keys, func(key string) bool {
+		return slices.Contains([]string{"resources", "resource", "kind"}, key) || clusterNameSign().Match([]byte(key))
+	})
 }
 
 // hasTextKeys reports whether a file is YAML, JSON or a source of them. Other files may be protobuf, UTF-16 or compressed, which

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -75,4 +76,19 @@ func FuzzMayHoldEnvoy(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestLargeFileIsJudgedByItsTopKeys(t *testing.T) {
+	t.Parallel()
+	padding := strings.Repeat("# a line of a long comment\n", 4000)
+	for text, want := range map[string]bool{
+		"openapi: 3.0.0\npaths:\n  cluster_name: a\n": false,
+		"cluster_name: a\n":                           true,
+		"- clusterName: a\n":                          true,
+		"resources:\n- cluster_name: a\n":             true,
+	} {
+		if got := mayHoldEnvoy("a.yaml", []byte(padding+text)); got != want {
+			t.Errorf("mayHoldEnvoy(%q) = %t", text, got)
+		}
+	}
 }
