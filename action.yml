@@ -18,9 +18,9 @@ inputs:
     default: ""
   max-shift:
     description: The largest share of a route's or cluster's traffic that may move, including what moves to new hosts
+    default: ""
   labels:
     description: The names of the pull request's labels, as a JSON array. A label "accept KIND:SUBJECT" approves that entry of the gate's report, even a FAIL. It may have no *.
-    default: ""
     default: ""
   render:
     description: Commands whose output is checked and compared, one [NAME=]COMMAND per line
@@ -133,7 +133,7 @@ runs:
             exit 2
           fi
           while IFS= read -r -d '' approval; do
-            if [[ $approval == ?*:?* && $approval != *'*'* ]]; then
+            if [[ $approval == ?*:?* && $approval != *'*'* && ${approval%%:*} != *' '* ]]; then
               args+=("--accept=$approval")
             else
               echo "::warning::a label that begins with 'accept' approves nothing unless it has the form 'accept KIND:SUBJECT', without *"

@@ -25,6 +25,9 @@ func actionScript(t *testing.T, id string) string {
 	var action struct {
 		Runs struct{ Steps []struct{ ID, Run string } }
 	}
+	if _, err := yaml.YAMLToJSONStrict(data); err != nil { // GitHub refuses a repeated key
+		t.Fatal(err)
+	}
 	if err := yaml.Unmarshal(data, &action); err != nil {
 		t.Fatal(err)
 	}
