@@ -80,7 +80,7 @@ func TestLoadsFollowTheRequests(t *testing.T) {
 		"shift is unapproved":     {canary, swapped, limit + " --max-shift 10% --accept load:web", exit.Findings, "--accept shift:"},
 		"rollback":                {weightedVersions(90, 6, 7), weightedVersions(0, 6, 7), limit, exit.OK, checked + ".*1.4 times"},
 		"hosts follow weights":    {even, shrunk, limit, exit.Findings, "subset version=v1.*3.0 times.*--accept load:web"},
-		"approved cut":            {even, shrunk, limit + " --accept load:web", exit.OK, "1 approved"},
+		"approved cut":            {even, shrunk, limit + " --accept load:web", exit.OK, "1 edit approved"},
 		"cut beside a canary":     {weightedVersions(50, 12, 1), weightedVersions(49, 3, 1), limit, exit.Findings, "subset version=v1.*4.0 times"},
 		"subsets without a limit": {even, shrunk, "--gate strict --max-shift 100%", exit.Findings, "subset version=v1.*3.0 times"},
 		"repair":                  {weightedVersions(50, 6, 0), weightedVersions(50, 6, 1), limit, exit.OK, "^PASS"},

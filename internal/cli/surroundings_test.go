@@ -161,7 +161,9 @@ func TestSurroundingsChangeNoAnswer(t *testing.T) {
 				if rejectsListener && c.name == "longer timeout inline" { // the edited listener does not load in either version
 					want = "review"
 				}
-				if got != want && !editsTemplate {
+				lacksValue := strings.Contains(name, "substituted") || strings.Contains(name, "removed extension")
+				doubtsStep := c.name == "canary" && lacksValue && got == "review" // the unread part may send more requests to its hosts
+				if got != want && !editsTemplate && !doubtsStep {
 					t.Errorf("%s: the gate says %s, want %s", name, got, want)
 				}
 				if lost := slices.DeleteFunc(slices.Clone(wantFound), func(f string) bool { return slices.Contains(found, f) }); len(lost) > 0 {

@@ -28,6 +28,9 @@ func (d *Deployment) MayCall(cluster string) bool {
 	return d.calls().toAnyCluster || d.calls().clusters[cluster]
 }
 
+// Calls is MayCall for the settings that name a cluster, such as a mirror or a filter's service.
+func (d *Deployment) Calls(cluster string) bool { return d.calls().clusters[cluster] }
+
 func (d *Deployment) calls() calls {
 	d.routing.findCalls.Do(func() { d.routing.calls = d.findCalls() })
 	return d.routing.calls

@@ -26,7 +26,7 @@ func TestCanaryStepsBetweenClusters(t *testing.T) {
 	web, next := cluster("web", "", group("", "1", "2", "3")), cluster("next", "", group("", "11", "12", "13"))
 	site := func(routes ...string) fileSet { return proxyWith(strings.Join(routes, ""), web, next) }
 	at := func(percent int) fileSet { return site(splitAt("/", percent)) }
-	stable := to("/", "cluster: web")
+	stable, mirrored := to("/", "cluster: web"), to("/m", "cluster: web, request_mirror_policies: [{cluster: next}]")
 	withNext := func(percent int, settings string, hosts ...string) fileSet {
 		return proxyWith(splitAt("/", percent), web, cluster("next", settings, group("", hosts...)))
 	}
@@ -48,6 +48,8 @@ func TestCanaryStepsBetweenClusters(t *testing.T) {
 		{"switch", at(0), at(100), "review shift"},
 		{"step that overloads a host", crowded(0), crowded(10), "review load"},
 		{"other TLS settings", withNext(0, withTLS, "11"), withNext(5, withTLS, "11"), "review upstream-settings"},
+		{"rollback to other TLS settings", withNext(40, withTLS, "11"), withNext(0, withTLS, "11"), "review shift"},
+		{"mirror", site(mirrored, stable), site(mirrored, splitAt("/", 5)), "review shift"},
 		{"unknown load", withNext(5, "type: STRICT_DNS", "a.example"), withNext(10, "type: STRICT_DNS", "a.example"), "review load"},
 		{"another service", site(to("/n", "cluster: next"), stable), site(to("/n", "cluster: next"), splitAt("/", 5)), "review shift"},
 		{

@@ -15,6 +15,7 @@ func TestNewlyHiddenRoutes(t *testing.T) {
 	pay, cart, rest := to("/pay", "cluster: next"), to("/cart", "cluster: web"), to("/", "cluster: web")
 	const (
 		deny     = "{match: {prefix: /admin}, direct_response: {status: 403}}, "
+		page     = "{match: {prefix: /}, direct_response: {status: 200}}, "
 		notFound = "{match: {prefix: /}, direct_response: {status: 404}}, "
 		sample   = "{match: {prefix: /, runtime_fraction: {default_value: {numerator: 5}}}, route: {cluster: next}}, "
 	)
@@ -34,6 +35,7 @@ func TestNewlyHiddenRoutes(t *testing.T) {
 		{"widened", site(cart, pay), site(rest, pay), result.Fail},
 		{"fraction removed", site(sample, rest), site(to("/", "cluster: next"), rest), result.Fail},
 		{"refusal hidden", site(deny, rest), site(rest, deny), result.Fail},
+		{"refusal hidden by a page", site(deny, page), site(page, deny), result.Fail},
 		{"another subset", bySubset(v2, v1), bySubset(v1, v2), result.Fail},
 		{"same destination", site(cart, rest), site(rest, cart), result.Review},
 		{"same hosts under a new name", site(cart, rest), site(rest, cart).edited("cluster: web", "cluster: www", "name: web", "name: www"), result.Review},

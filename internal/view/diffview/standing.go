@@ -9,9 +9,9 @@ import (
 )
 
 // routineFields are those for which the report suggests a standing approval. It does not suggest one for TLS, filters or
-// timeouts, where a single mistake can fail every request.
+// timeouts, where a single mistake can fail every request. A whole retry policy has a timeout too.
 var routineFields = []string{
-	"retry_policy", "outlier_detection", "request_headers_to_add", "response_headers_to_add", "response_headers_to_remove",
+	"retry_on", "num_retries", "outlier_detection", "request_headers_to_add", "response_headers_to_add", "response_headers_to_remove",
 }
 
 // standingApproval says how a team turns off the reviews of the routine fields that block a change. It is empty if there are none.

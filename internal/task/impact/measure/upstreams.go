@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -33,6 +34,12 @@ func ReviewUpstreams(r *result.Result, before, after simulate.ClusterSet) {
 			}
 		}
 	}
+}
+
+// ConnectAlike is false if the clusters of two assignments are known, and differ in their TLS or protocol settings.
+func ConnectAlike(a, b *eds.Resource) bool {
+	from, to := side.ClusterOf(a), side.ClusterOf(b)
+	return from == nil || to == nil || !slices.ContainsFunc(protodiff.Compare(from, to, "Cluster.load_assignment"), changesConnections)
 }
 
 func reviewUpstream(r *result.Result, from, to *clusterv3.Cluster) {

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
+	"github.com/edsctl/edsctl/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -24,7 +25,7 @@ const maxCanaryStep = 0.1
 func (c *chainComparison) markCanaryStep(r *result.Result, was, now *route.Flow) error {
 	for _, client := range match.ClientsOfProxies(c.proxies) {
 		moves := subsetMoves(c.proxies.Old.TargetsOf(was, client), c.proxies.New.TargetsOf(now, client))
-		if !isStepOrRollback(moves) || c.joinsOtherRoute(moves) {
+		if !isStepOrRollback(moves) || c.joinsOtherRoute(moves) || c.changesConnections(moves) {
 			continue
 		}
 
@@ -76,9 +77,9 @@ func (c *chainComparison) redirectsWithin(moves []*subsetMove, client diag.Clien
 	return false, nil
 }
 
-// joinsOtherRoute reports whether a route gives its first share to a destination that another route reaches, and which is
-// therefore more likely another service than a canary. Routes that start the same canary together do not count, because
-// listeners and proxies often repeat a route.
+// joinsOtherRoute reports whether a route gives its first share to a destination that another route, a mirror or a filter
+// reaches, and which is therefore more likely another service than a canary. Routes that start the same canary together do not
+// count, because listeners and proxies often repeat a route.
 func (c *chainComparison) joinsOtherRoute(moves []*subsetMove) bool {
 	formerClusters := map[string]bool{}
 	for _, m := range moves {
@@ -93,8 +94,22 @@ func (c *chainComparison) joinsOtherRoute(moves []*subsetMove) bool {
 		d := reachedDestination{cluster: m.Cluster, isWhole: true}
 		if formerClusters[m.Cluster] {
 			d = reachedDestination{cluster: m.Cluster, labels: side.LabelText(m.Target)}
+		} else if c.proxies.New.Calls(m.Cluster) {
+			return true
 		}
 		return len(c.routesTo(d, c.Old, c.proxies.Old)) > 0 || len(c.routesTo(d, c.New, c.proxies.New)) > 1
+	})
+}
+
+// changesConnections reports whether requests move to a cluster with other TLS or protocol settings. A first share has a review of
+// its own for that.
+func (c *chainComparison) changesConnections(moves []*subsetMove) bool {
+	losers := grouping.Where(moves, func(m *subsetMove) bool { return m.after < m.before })
+	return slices.ContainsFunc(moves, func(to *subsetMove) bool {
+		differs := func(from *subsetMove) bool {
+			return from.Cluster != to.Cluster && !measure.ConnectAlike(c.proxies.Old.Assignment(from.Cluster), c.proxies.New.Assignment(to.Cluster))
+		}
+		return to.before > 0 && to.after > to.before && slices.ContainsFunc(losers, differs)
 	})
 }
 

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
@@ -90,6 +92,10 @@ func (c *chainComparison) isUncertain(h hiddenRoute) bool {
 
 // goesElsewhere compares the traffic too, because another destination may be only a new name or spelling of the old one.
 func (c *chainComparison) goesElsewhere(h hiddenRoute) (bool, error) {
+	if !forwards(h.Old) && !forwards(h.by) {
+		was, now := h.Old.route(), h.by.route()
+		return was.GetDirectResponse().GetStatus() != now.GetDirectResponse().GetStatus() || !proto.Equal(was.GetRedirect(), now.GetRedirect()), nil
+	}
 	if destination(*h.Old) == destination(*h.by) {
 		return false, nil
 	}
