@@ -3,6 +3,7 @@ package assertion
 import (
 	"regexp"
 	"regexp/syntax"
+	"slices"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/ast"
@@ -19,6 +20,7 @@ import (
 
 const (
 	bytesPerCost    = 10
+	freeParts       = 2       // of the body of a loop, which its macro adds
 	itemCost        = 3       // of a list or map
 	selectorCost    = 50      // of parsing one term
 	patternByteCost = 100     // one class of characters can take long to parse
@@ -34,12 +36,12 @@ func (e *evaluator) spend(cost int) {
 	}
 }
 
-// spendOnLoops makes each turn of a loop pay for the parts of its body. CEL counts nothing for constants, && and ||.
+// spendOnLoops makes each turn of a loop pay for the parts of its body that CEL does not count.
 func (e *evaluator) spendOnLoops(a *Assertion) cel.ProgramOption {
 	parts := map[int64]int{} // by the id of the loop's condition
 	for _, loop := range ast.MatchDescendants(ast.NavigateAST(a.ast.NativeRep()), ast.KindMatcher(ast.ComprehensionKind)) {
 		body := ast.NavigateExpr(a.ast.NativeRep(), loop.AsComprehension().LoopStep())
-		parts[loop.AsComprehension().LoopCondition().ID()] = len(ast.MatchDescendants(body, ast.AllMatcher()))
+		parts[loop.AsComprehension().LoopCondition().ID()] = max(0, len(ast.MatchDescendants(body, isUncounted))-freeParts)
 	}
 
 	return cel.CustomDecoratorV2(func(step interpreter.InterpretableV2) (interpreter.InterpretableV2, error) {
@@ -53,6 +55,11 @@ func (e *evaluator) spendOnLoops(a *Assertion) cel.ProgramOption {
 		}
 		return interpreter.NewCall(step.ID(), "", "", []interpreter.InterpretableV2{step}, pay), nil
 	})
+}
+
+func isUncounted(e ast.NavigableExpr) bool {
+	isLogic := e.Kind() == ast.CallKind && slices.Contains([]string{operators.LogicalAnd, operators.LogicalOr, operators.Conditional}, e.AsCall().FunctionName())
+	return isLogic || e.Kind() == ast.LiteralKind
 }
 
 // spendOnOperands pays for a comparison before it is made.
