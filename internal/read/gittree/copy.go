@@ -61,7 +61,7 @@ func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, 
 		return nil, err
 	}
 	index.root = dir // in the checkout, its attributes would choose the filters and encodings of the revision's files
-	_, err = index.with("GIT_DIR="+gitDir, "GIT_WORK_TREE="+dir).git(ctx, "checkout-index", "--all")
+	err = index.with("GIT_DIR="+gitDir, "GIT_WORK_TREE="+dir).checkOutAll(ctx)
 	if exitCode(err) == 1 { // it has written all other files
 		missing = t.missingIn(dir)
 	}
@@ -69,6 +69,22 @@ func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, 
 		return nil, err
 	}
 	return missing, t.copyPaths(ctx, dir, t.notInGit)
+}
+
+// checkOutAll writes the files with a filter last, because its program may be one of the others.
+func (r runner) checkOutAll(ctx context.Context) error {
+	plain, err := r.git(ctx, "ls-files", "-z", "--", ":(attr:!filter)")
+	if err != nil {
+		return err
+	}
+	all, err := r.git(ctx, "ls-files", "-z")
+	if err != nil {
+		return err
+	}
+
+	names := grouping.Distinct(slices.Concat(strings.FieldsFunc(plain, isNUL), strings.FieldsFunc(all, isNUL)))
+	_, err = r.feed(ctx, records(names), "checkout-index", "-z", "--stdin")
+	return err
 }
 
 func (t *Tree) missingIn(dir string) (paths []string) {
