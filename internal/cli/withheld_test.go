@@ -135,7 +135,7 @@ func TestGateReviewsSiblingThatItHasNotCompared(t *testing.T) {
 
 	sound := cartAndSearch().atAddress(t, cacheInADSMode)
 	saved := saveIn(t, t.TempDir(), "cart.yaml", expectRun(t, exit.OK, "", "fetch", sound, "cart", "--with-clusters", "--timeout=50s"))
-	expectRun(t, exit.Findings, "REVIEW.*search", "diff", saved, server+"/cart", "--gate=strict", "--timeout=50s")
+	expectRun(t, exit.Findings, `FAIL.*Envoy rejects.*"db.internal"`, "diff", saved, server+"/cart", "--gate=strict", "--timeout=50s")
 
 	expectRun(t, exit.OK, "192.0.2.9", "diff", invalid.atAddress(t, cacheInADSMode), server, "--name=cart", "--gate=strict", shortWait)
 }

@@ -50,7 +50,7 @@ func (r *Resource) adopt(res *Resource) {
 // followFiles loads the files that config sources reference: first each bootstrap's CDS file, then each cluster's EDS file,
 // whose resources replace the cluster's entry. It runs last, when the entries have all the problems of their own file.
 func (r *reader) followFiles() {
-	f := follower{reader: r, keys: map[document.Node]bool{}, loaders: map[Shape]*Loader{}, manifests: map[string]*manifest{}}
+	f := follower{reader: r, keys: map[document.Node]bool{}, ambiguous: map[document.Node]bool{}, loaders: map[Shape]*Loader{}, manifests: map[string]*manifest{}}
 	entries := r.file.Resources
 	for _, c := range r.file.Configs {
 		if c.Entry.Shape == ShapeBootstrap {
@@ -68,16 +68,17 @@ func (r *reader) followFiles() {
 	}
 	// A key that was read in the context of its bootstrap is not checked again on its own.
 	r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return f.keys[res.host] })
-	r.file.Configs = slices.DeleteFunc(r.file.Configs, f.hasReadAgain)
+	r.file.Configs = slices.DeleteFunc(r.file.Configs, f.isInReferencedKey)
 }
 
-// hasReadAgain reports whether a listener or route configuration stands in a key that a reference has led to.
-func (f *follower) hasReadAgain(c *Config) bool {
-	return f.keys[c.Entry.host] && c.Entry.Shape != ShapeBootstrap
+// isInReferencedKey reports whether a listener or route configuration stands in a key that a reference has led to, or may mean.
+func (f *follower) isInReferencedKey(c *Config) bool {
+	return (f.keys[c.Entry.host] || f.ambiguous[c.Entry.host]) && c.Entry.Shape != ShapeBootstrap
 }
 
 type follower struct {
 	*reader
+	ambiguous map[document.Node]bool // the file's own keys among several that a reference may mean
 	keys      map[document.Node]bool // the embedded texts that were read as referenced files
 	loaders   map[Shape]*Loader      // reused because a loader caches the schema
 	manifests map[string]*manifest   // by name

@@ -79,6 +79,9 @@ func offeredKeys(err error, entry *Resource, name string) []k8s.StoredKey {
 // openOffered reads the only one of some keys. The error completes a sentence about the file.
 func (f *follower) openOffered(keys []k8s.StoredKey, kind fileKind) (*File, error) {
 	if len(keys) > 1 {
+		for _, own := range f.openManifest(f.name, f.src).shared {
+			f.ambiguous[own.Value] = f.ambiguous[own.Value] || own.Name == keys[0].Name
+		}
 		return nil, fmt.Errorf("was not followed, because it is a key of %s", phrase.List(grouping.Map(keys, k8s.StoredKey.String), phrase.Many))
 	}
 

@@ -40,7 +40,7 @@ func (f *follower) followRouteFiles() {
 	}
 	seen := map[subscription]bool{}
 	for _, c := range f.file.Configs {
-		if c.Unchecked || c.Message == nil || f.hasReadAgain(c) {
+		if c.Unchecked || c.Message == nil || f.isInReferencedKey(c) {
 			continue
 		}
 
