@@ -42,8 +42,9 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		commands[i].IsRetired = changed.CommandOf(commands[i].Environment) != c.Settings.CommandOf(commands[i].Environment)
 	}
 
+	isWhole := fileflags.CoversProject(c.Settings, selected)
 	sides, err := revision.Resolve(ctx, revision.Options{
-		Base: base, BaseName: o.base, Paths: paths, Known: o.known,
+		Base: base, BaseName: o.base, Paths: paths, IsWhole: isWhole, Known: o.known,
 		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
 		Commands: commands, DelayExit: console.DelayExit,
 	})
@@ -63,10 +64,11 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 			{Side: sides.Old, name: o.base, whole: true},
 			{Side: sides.New, name: "working tree", whole: true},
 		},
-		revision:   base,
-		isWhole:    fileflags.CoversProject(c.Settings, selected),
-		submodules: sides.Submodules,
-		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), LentClusters: lentClusters(sides)},
+		revision:     base,
+		isWhole:      isWhole,
+		submodules:   sides.Submodules,
+		deletedPaths: sides.DeletedPaths,
+		checkout:     &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), LentClusters: lentClusters(sides)},
 	}, nil
 }
 

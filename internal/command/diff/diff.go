@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
@@ -253,6 +254,9 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	out.Gate, out.RepositoryPath = r.judge(env, report, policy), env.Scope.Relative
 	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
+	if passes && r.deletedPaths != nil {
+		return exit.UsageError(r.deletedPaths)
+	}
 	if passes {
 		out.AddInputNotes(impact.UncheckedNotes(report).WithAdvice(r.shared.Advice)...)
 	}

@@ -43,10 +43,11 @@ type comparison struct {
 	sides  [2]diffSide
 
 	// The rest is empty without --base.
-	revision   *gittree.Tree
-	isWhole    bool // the paths cover the project
-	submodules []string
-	checkout   *match.Checkout
+	revision     *gittree.Tree
+	isWhole      bool // the paths cover the project
+	submodules   []string
+	checkout     *match.Checkout
+	deletedPaths error // see revision.Sides
 }
 
 // checkSides checks the number of sides of a diff without --base. Renderings stand for those that no argument names.
@@ -194,8 +195,7 @@ func (o *diffOptions) placeSides(ctx context.Context, sides *[2]diffSide) error 
 	return nil
 }
 
-// loadSides loads both sides in parallel. It reads unchanged files too, because the gate checks whether a new host belonged to
-// another cluster.
+// loadSides loads both sides in parallel.
 func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, after side.Side, err error) {
 	sides, errs := r.readSides(ctx, [2][]string{})
 	if errs[0] == nil && errs[1] == nil {
@@ -346,7 +346,7 @@ func (o *diffOptions) isNarrowed() bool {
 }
 
 func (r *diffRun) isEmpty(s side.Side) bool {
-	if len(s.Assignments) > 0 || slices.ContainsFunc(s.Proxies(), (*routing.Proxy).HasRoutes) {
+	if s.Workspace.HasUnreadEnvironments() || len(s.Assignments) > 0 || slices.ContainsFunc(s.Proxies(), (*routing.Proxy).HasRoutes) {
 		return false
 	}
 	return r.scope != scopeAll || !files.HasConfiguration(s)

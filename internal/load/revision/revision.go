@@ -22,6 +22,8 @@ type Options struct {
 	BaseName string // as the user wrote it
 	// Paths are the files, directories and globs to compare. The default is the whole checkout.
 	Paths []string
+	// IsWhole is set if they cover the project.
+	IsWhole bool
 	// Known is for the settings of the working tree.
 	Known func() config.Known
 	// Config reads the working tree. Its variables come from EnvFiles and Overrides.
@@ -49,6 +51,8 @@ type Sides struct {
 	Checkout Checkout
 	// Submodules are those in the paths that were updated.
 	Submodules []string
+	// DeletedPaths is set if an environment still lists a path that the change deletes. The harm of that is the more useful answer.
+	DeletedPaths error
 }
 
 // NotFileError is returned for a path that names a live source or standard input.
@@ -58,7 +62,7 @@ func (e NotFileError) Error() string {
 	return "--base compares files of the checkout, not " + source.RedactURL(e.Path)
 }
 
-// StalePathsError is returned if an environment lists a path that the new side lacks.
+// StalePathsError is returned if an environment lists a path that is misspelt or has moved.
 type StalePathsError struct{ error }
 
 func (e StalePathsError) Unwrap() error { return e.error }
@@ -109,7 +113,7 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 		o.markRenamedInputs(ctx, s, changes)
 	}
 
-	return s, o.checkEnvironments(ctx, s.New.Config)
+	return s, o.checkEnvironments(ctx, s)
 }
 
 // configs returns the settings with which each side is read.
@@ -120,7 +124,7 @@ func (o *Options) configs(ctx context.Context, changes gittree.Changes) (was, no
 	now = o.Config
 	now.ClusterFile = o.Base.Spelling(now.ClusterFile)
 	now.Input.Exclude = func(name string) bool { return o.Config.Input.Exclude(name) || !isTracked(name) }
-	now.Change = &workspace.Change{Old: o.Base, IsUnchanged: isUnchanged}
+	now.Change = &workspace.Change{Old: o.Base, IsUnchanged: isUnchanged, IsWhole: o.IsWhole}
 	if now.Change.Settings, err = o.newSettings(ctx); err != nil {
 		return was, now, err
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -72,12 +73,20 @@ func (o *Options) newSettings(ctx context.Context) (*config.File, error) {
 	return now, nil
 }
 
-// checkEnvironments fails if the new side lacks a path that its settings list.
-func (o *Options) checkEnvironments(ctx context.Context, now workspace.Config) error {
+// checkEnvironments fails if the new side lacks a path that its settings list. A path whose files are deleted goes to s.DeletedPaths.
+func (o *Options) checkEnvironments(ctx context.Context, s *Sides) error {
+	origins := slices.Collect(maps.Values(s.Checkout.Origins))
+	isDeleted := func(name string) bool {
+		liesInIt := func(origin string) bool { return checkout.Contains(o.Base.Abs(name), o.Base.Abs(origin)) }
+		return !o.isNew(name) && !slices.ContainsFunc(origins, liesInIt)
+	}
+
+	now := s.New.Config
 	projects := project.New(&checkout.Scope{}, project.Options{Input: now.Input, Settings: now.Change.Settings})
-	if err := projects.CheckPaths(ctx, o.Base.Omits); err != nil {
+	if err := projects.CheckPaths(ctx, func(name string) bool { return o.Base.Omits(name) || isDeleted(name) }); err != nil {
 		return StalePathsError{err}
 	}
+	s.DeletedPaths = projects.CheckPaths(ctx, o.Base.Omits)
 	return nil
 }
 

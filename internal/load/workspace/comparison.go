@@ -3,6 +3,8 @@ package workspace
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"path/filepath"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -24,6 +26,8 @@ import (
 type Change struct {
 	Old         input.Tree
 	IsUnchanged func(name string) bool
+	// IsWhole is set if the paths cover the project.
+	IsWhole bool
 	// Settings are those of the working tree. They equal Config.Settings, which are the revision's, unless they link differently.
 	Settings *config.File
 }
@@ -46,12 +50,14 @@ func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (in
 		clear(w.loaders) // those that have read the cluster file share nothing
 	}
 
+	sides[1].config.readOld = oldReader(sides[0], sides[1])
+
 	var loads [2]*partsLoading
 	eachSide(func(i int) { loads[i] = sides[i].startLoading(ctx, args[i], forTraffic) })
 	loads[0].builds.serve(ctx, nil)
 	loads[1].builds.serve(ctx, loads[0].builds)
 	keepComparable(loads[0].builds, loads[1].builds)
-	eachSide(func(i int) { loads[i].read(ctx) })
+	readTouched(ctx, loads)
 
 	// A revision's neighbours are compared, so both sides need the same ones, even for a file that only one of them has.
 	isRevision := sides[1].config.Change != nil
@@ -84,6 +90,24 @@ func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (in
 		errs[i] = errors.Join(err, errs[i])
 	})
 	return inventories, errs
+}
+
+// oldReader returns the value for Config.readOld.
+func oldReader(was, now *Workspace) func(name string) ([]byte, error) {
+	if now.config.Change != nil {
+		return was.readRegular
+	}
+	if was.config.Directory == "" || now.config.Directory == "" {
+		return nil
+	}
+
+	return func(name string) ([]byte, error) {
+		relative, err := filepath.Rel(AbsPath(now.config.Directory), AbsPath(name))
+		if err != nil || !filepath.IsLocal(relative) {
+			return nil, fs.ErrNotExist
+		}
+		return was.readRegular(filepath.Join(was.config.Directory, relative))
+	}
 }
 
 // compareNeighbours links the neighbours like inputs.

@@ -8,7 +8,7 @@
 //  2. Read parses each input, together with the files that it references. This is one recursion.
 //     - The loader: read_*.go, load.go, references*.go, confine.go, stand_in.go, misshapen.go and manifest_*.go.
 //     - What is no plain configuration: captured.go, logs.go, generator.go, client_status.go and unrelated.go.
-//     - The paths of declared environments: environment_paths.go and readings.go.
+//     - The paths of declared environments: environment_paths.go and readings.go. untouched.go skips those that a change cannot affect.
 //     - Placeholders: variables.go and template*.go.
 //     - Facts from outside a file: cluster.go for --cluster.
 //     - The keys of Kustomize builds, each proxy of which is an environment: builds*.go. The planner adds what it lacks.

@@ -25,6 +25,7 @@ type environment struct {
 
 // layer is one path of an environment. All its names are absolute.
 type layer struct {
+	pattern      string                     // "" unless the settings have it
 	dir          string                     // "" for a file or a glob
 	byName       func() map[string][]string // its files, by their base names
 	hasBootstrap func() bool
@@ -36,6 +37,7 @@ type declaredPaths struct {
 	projects     *project.Projects
 	environments memo[*environment]
 	layers       memo[*layer] // by pattern
+	untouched    untouched
 }
 
 // ownProjects places files under the settings of their own side of a Change.
@@ -72,6 +74,7 @@ func (w *Workspace) layerAt(pattern string) *layer {
 			files, _ := input.Find(context.Background(), []string{spelled}, w.config.Input) // a stale path has an error of its own
 			return grouping.Map(files, func(f *input.File) string { return f.Name })
 		})
+		l.pattern = pattern
 		if info, err := w.config.Input.Tree.Stat(spelled); err == nil && info.IsDir() {
 			l.dir = pattern
 		}

@@ -56,7 +56,7 @@ func (w *Workspace) startLoading(ctx context.Context, args []string, use purpose
 // read reads the inputs, with their builds if they have any.
 func (l *partsLoading) read(ctx context.Context) {
 	l.builds.selectProxies(ctx)
-	files := l.builds.readOthers(ctx, l.found)
+	files := l.builds.readOthers(ctx, grouping.Where(l.found, func(in *input.File) bool { return !l.declared.untouched.files[in.Name] }))
 
 	mesh := l.translate(ctx, files, l.args)
 	l.parts = []*part{{builds: l.builds, mesh: mesh}}

@@ -41,7 +41,7 @@ func (w *Workspace) environmentsToRead(name string, text []byte) []string {
 		return nil
 	}
 
-	environments := w.EnvironmentsListing(name)
+	environments := slices.DeleteFunc(w.EnvironmentsListing(name), func(e string) bool { return w.declared.untouched.environments[e] })
 	isPartialSide := w.config.Compared && w.config.Change == nil && w.config.Directory == ""
 	if isPartialSide && len(environments) > 1 {
 		return nil

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"bytes"
 	"context"
 	"io/fs"
 	"path"
@@ -20,7 +21,7 @@ func (w *Workspace) readBelow(from, reference string) (string, []byte, error) {
 	}
 
 	namesakes := grouping.Where(w.filesBelowBootstrap(from)[path.Base(reference)], w.mayBeInEnvironment)
-	if len(namesakes) != 1 || w.wasFoundNear(from, reference) {
+	if len(namesakes) != 1 || w.newlyNeedsLastResort(from, reference, namesakes[0]) {
 		return reference, nil, fs.ErrNotExist
 	}
 	return w.readFirst(from, reference, slices.Values(namesakes))
@@ -48,17 +49,37 @@ func (w *Workspace) mayBeInEnvironment(name string) bool {
 	return !w.isInExcluded(name) && w.exists(name) && (isOwn || len(w.EnvironmentsListing(name)) == 0)
 }
 
-// wasFoundNear reports whether the revision of a Change had a file for a reference without the last resort. The change has then
-// moved it to where the proxy may not find it.
-func (w *Workspace) wasFoundNear(from, reference string) bool {
-	c := w.config.Change
-	if c == nil || w.config.Input.Tree == c.Old {
+// newlyNeedsLastResort reports whether a change has moved a referenced file, or has changed the reference to one that stays. The
+// proxy may then not find it.
+func (w *Workspace) newlyNeedsLastResort(from, reference, found string) bool {
+	readOld := w.config.readOld
+	if readOld == nil {
 		return false
 	}
 
 	existed := func(name string) bool {
-		_, err := c.Old.Stat(name)
+		_, err := readOld(name)
 		return err == nil && name != from
 	}
-	return slices.ContainsFunc(slices.Collect(w.placesNear(from, path.Clean(reference))), existed)
+	if slices.ContainsFunc(slices.Collect(w.placesNear(from, path.Clean(reference))), existed) {
+		return true
+	}
+
+	_, err := readOld(from)
+	return err == nil && existed(found) && !bytes.Contains(w.oldReferrersBelow(from), []byte(reference))
+}
+
+// oldReferrersBelow joins the old texts of a bootstrap and of the files below it, if they may have references.
+func (w *Workspace) oldReferrersBelow(from string) []byte {
+	return w.oldReferrers.get(from, func() (texts []byte) {
+		for _, name := range append(w.projects.Below(context.Background(), from), from) {
+			if !hasConfigExtension(name) {
+				continue
+			}
+			if text, _ := w.config.readOld(name); skim.MayReference(name, text) { // a new file has none
+				texts = append(texts, text...)
+			}
+		}
+		return texts
+	})
 }

@@ -27,10 +27,10 @@ func (inv *Inventory) filesByName() filesByName {
 	return files
 }
 
-// Scopes returns one for each environment that has paths. With --cluster there are none, because that links no other file.
+// Scopes returns one for each environment that has paths and was read.
 func (inv *Inventory) Scopes() (scopes []*Scope) {
 	w := inv.workspace
-	if inv.planned == nil || w.config.ClusterFile != "" || len(w.ownProjects().Environments()) == 0 {
+	if inv.planned == nil || len(w.ownProjects().Environments()) == 0 {
 		return nil
 	}
 
@@ -38,6 +38,8 @@ func (inv *Inventory) Scopes() (scopes []*Scope) {
 	for _, e := range w.ownProjects().Environments() {
 		if len(e.Paths) > 0 {
 			byName[e.Name] = &Scope{plan.Scope{Environment: e.Name}, inv, w.environmentNamed(e.Name), known}
+		}
+		if len(e.Paths) > 0 && !w.declared.untouched.environments[e.Name] {
 			scopes = append(scopes, byName[e.Name])
 		}
 	}
@@ -74,6 +76,11 @@ func (s *Scope) Layers() [][]string {
 		layers[i] = append(layers[i], name)
 	}
 	return layers
+}
+
+// HasPathsOf reports whether the settings give two scopes the same paths.
+func (s *Scope) HasPathsOf(other *Scope) bool {
+	return slices.EqualFunc(s.paths.layers, other.paths.layers, func(a, b *layer) bool { return a.pattern == b.pattern })
 }
 
 // Names returns the files that count as compared with the scope: its own, those that they reference, and the replaced ones.

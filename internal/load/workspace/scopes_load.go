@@ -19,7 +19,7 @@ import (
 func (s *Scope) Load(ctx context.Context) (*Inventory, *Workspace, error) {
 	w := s.whole.workspace.in(s.paths)
 	w.config.ParsedOnce = nil
-	w.config.Progress = func(int) (step, done func()) { return func() {}, func() {} }
+	w.config.Progress = withoutProgress
 
 	inputs, err := s.texts()
 	if err != nil {
@@ -147,3 +147,5 @@ func (w *Workspace) isAdded(name string) bool {
 	_, err := w.config.Change.Old.Stat(name)
 	return err != nil
 }
+
+func withoutProgress(int) (step, done func()) { return func() {}, func() {} }

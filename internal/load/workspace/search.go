@@ -70,7 +70,7 @@ func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument,
 	s.beside, s.aloof, s.notes = around.Beside, around.Aloof, around.Notes
 	isKnown := grouping.Set(known, func(name string) string { return name })
 	names := slices.DeleteFunc(slices.Clone(around.Names), func(name string) bool {
-		return isKnown[name] || !hasConfigExtension(name) && !placeholder.MatchesSourceGlobs(name)
+		return isKnown[name] || w.declared.untouched.files[name] || !hasConfigExtension(name) && !placeholder.MatchesSourceGlobs(name)
 	})
 
 	s.unread = make([]*text, len(names))

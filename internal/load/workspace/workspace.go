@@ -88,6 +88,8 @@ type Config struct {
 	Shared *document.Shared
 	// Change is set for both sides of a comparison with a revision.
 	Change *Change
+	// readOld is set for the new side of a comparison of two whole projects. It reads the old version of one of its files.
+	readOld func(name string) ([]byte, error)
 	// Progress, if set, is called when work on a number of files begins. step must be safe for concurrent use.
 	Progress func(total int) (step, done func())
 	// LogProgress, if set, is called when the reading of a log begins. size is 0 if it is not known.
@@ -127,10 +129,11 @@ type Workspace struct {
 	clientSigns   *sync.Map // the *clientsigns.Signs of each directory
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
-	declared    *declaredPaths
-	environment *environment              // set if the workspace reads files for one
-	readers     memo[*Workspace]          // for each declared environment; see inDeclared
-	below       memo[map[string][]string] // the project's files below a directory, by their base names
+	declared     *declaredPaths
+	environment  *environment              // set if the workspace reads files for one
+	readers      memo[*Workspace]          // for each declared environment; see inDeclared
+	oldReferrers memo[[]byte]              // see oldReferrersBelow
+	below        memo[map[string][]string] // the project's files below a directory, by their base names
 
 	keys             *keySource // set if the workspace reads one proxy of a Kustomize build
 	directoriesAbove memo[[]string]

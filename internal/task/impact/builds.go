@@ -220,7 +220,7 @@ func (c *buildPairs) pairs() (pairs []proxyPair) {
 		func(_ side.Side, p *workspace.BuiltProxy) any { return p.Digest() },
 	}
 
-	pairs = c.declared
+	pairs = slices.Concat(c.declared, c.pairsAtOldPlaces())
 	was := slices.DeleteFunc(c.unpaired[0], func(p *workspace.BuiltProxy) bool {
 		return slices.ContainsFunc(pairs, func(known proxyPair) bool { return known.old == p })
 	})
@@ -252,6 +252,19 @@ func (c *buildPairs) pairs() (pairs []proxyPair) {
 	return slices.DeleteFunc(pairs, func(p proxyPair) bool {
 		return (p.old == nil || !p.old.IsSelected) && (p.new == nil || !p.new.IsSelected)
 	})
+}
+
+// pairsAtOldPlaces is pairAtOldPaths for builds. It pairs one that an environment no longer lists with what is still in its place.
+func (c *buildPairs) pairsAtOldPlaces() (pairs []proxyPair) {
+	for _, moved := range c.declared {
+		for _, p := range c.unpaired[1] {
+			isInPlace := p.Dir == moved.old.Dir && p.Object == moved.old.Object
+			if isInPlace && !p.IsIncluded && len(p.Environments()) == 0 {
+				pairs = append(pairs, proxyPair{moved.old, p})
+			}
+		}
+	}
+	return pairs
 }
 
 // removed leaves out the proxies that another build still has, and those whose kustomization no longer parses, which is a fault.

@@ -35,9 +35,10 @@ func (d *division) deployedPairs() (pairs []scopePair) {
 	environments := d.pairEnvironments()
 	for _, e := range environments {
 		if !builds.takeOver(e) {
-			pairs = append(pairs, d.pairOf(e)...)
+			pairs = slices.Concat(pairs, d.pairOf(e), d.pairAtOldPaths(e))
 		}
 	}
+	d.releaseEntering()
 	return append(pairs, builds.scopePairs()...)
 }
 
@@ -100,6 +101,17 @@ func (d *division) pairOf(e environment) []scopePair {
 		return nil
 	}
 	return []scopePair{{environments: names, compare: func() (*result.Report, error) { return d.compareEnvironment(e, shared) }}}
+}
+
+// releaseEntering leaves a file among the remaining ones if its old version is there. It is an addition to its environment, and
+// no loss to them.
+func (d *division) releaseEntering() {
+	maps.DeleteFunc(d.isScoped[1], func(name string, _ bool) bool {
+		if d.isScoped[0][d.samePath(1, name)] {
+			return false
+		}
+		return slices.ContainsFunc(d.counterparts(1, []string{name}), func(old string) bool { return !d.isScoped[0][old] })
+	})
 }
 
 // names returns the name of an environment, or its old and its new name.

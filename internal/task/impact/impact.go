@@ -30,6 +30,7 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 	last := len(reports) - 1 // the remaining files, whose results are shown first
 	report := merge(slices.Concat(reports[last:], reports[:last]))
 	files.AddWarnings(report, after, files.DoubtWarnings(before, after, scopes.isScoped[1], o))
+	files.AddReplacedErrors(report, before, after, scopes.isScoped[1])
 	addBuildFaults(report, before, after, o)
 	reviewLentClusters(report, o.Checkout)
 	files.ReviewUnmerged(report, before, after, o.Checkout)

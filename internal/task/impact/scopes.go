@@ -1,8 +1,8 @@
 package impact
 
 import (
-	"bytes"
 	"cmp"
+	"context"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -59,7 +59,9 @@ func divide(before, after side.Side, o match.Options) *division {
 		}
 		d.hasPlain[i] = sync.OnceValue(d.plain[i].ConfigurationNames)
 	}
-	d.owners = match.OwnersAmong(func() []workspace.Assignment { return d.plain[0].Assignments })
+	d.owners = match.OwnersAmong(func() []workspace.Assignment {
+		return slices.Concat(d.plain[0].Assignments, before.Workspace.UnreadAssignments(context.Background()))
+	})
 	return d
 }
 
@@ -114,7 +116,6 @@ func (d *division) samePath(from int, name string) string {
 // templates returns the files of the new side that were not evaluated.
 func (d *division) templates() []match.Template {
 	return grouping.Map(d.sides[1].Templates, func(f *workspace.File) match.Template {
-		isChanged := func() bool { return !bytes.Equal(f.Data, d.sides[0].Text(d.samePath(1, f.Name))) }
-		return match.Template{File: f, IsChanged: sync.OnceValue(isChanged)}
+		return match.Template{File: f, OldText: sync.OnceValue(func() []byte { return d.sides[0].Text(d.samePath(1, f.Name)) })}
 	})
 }

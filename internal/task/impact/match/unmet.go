@@ -1,6 +1,7 @@
 package match
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -24,7 +25,7 @@ import (
 // Template is a file of the new side that was not evaluated.
 type Template struct {
 	*workspace.File
-	IsChanged func() bool
+	OldText func() []byte // nil if it is new
 }
 
 // Ref names a resource of the old side, with the kind of change that removes it.
@@ -105,15 +106,21 @@ func (c *Comparison) findUnmet() unmetTable {
 	return t
 }
 
-// mayStillBeMet reports whether a resource may come from a key that edsctl can no longer follow, or from a template that the change
-// writes. Those have reviews of their own.
+// mayStillBeMet reports whether a resource may come from a key that edsctl can no longer follow, or from a template that newly
+// has its name. Those have reviews of their own.
 func (c *Comparison) mayStillBeMet(u unmet) bool {
 	if c.Unlinked.LedTo(u.File, c.SpanOf(u.at).Start.Line) {
 		return true
 	}
 	return slices.ContainsFunc(c.Templates, func(t Template) bool {
-		mayHaveIt := t.Name == c.SamePath(u.File) || skim.ContainsWord(t.Data, cmp.Or(u.asked, u.Name))
-		return mayHaveIt && (t.IsChanged() || u.asked != "" && u.asked != u.Name)
+		name := cmp.Or(u.asked, u.Name)
+		switch isRenamed := name != u.Name; {
+		case t.Name == c.SamePath(u.File):
+			return isRenamed || !bytes.Equal(t.Data, t.OldText())
+		case skim.ContainsWord(t.Data, name):
+			return isRenamed || !skim.ContainsWord(t.OldText(), name)
+		}
+		return false
 	})
 }
 

@@ -1,0 +1,39 @@
+package workspace
+
+import (
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// ReplacedErrors returns the errors of the resources that later paths replace in all their environments. No scope has those, but a
+// client that is sent their file rejects it.
+func (inv *Inventory) ReplacedErrors() (errors []diag.Finding) {
+	if inv.planned == nil {
+		return nil
+	}
+
+	type resource struct{ file, name string }
+	replaced := inv.planned.Links().Replaced
+	for _, f := range grouping.Where(inv.Files, func(f *File) bool { return !f.Referenced }) {
+		isReplaced := map[resource]bool{}
+		for _, r := range f.entries() {
+			if replaced[r.Assignment] {
+				isReplaced[resource{r.File, r.Name}] = true
+			}
+			if r.Cluster != nil && replaced[r.Cluster.Message] {
+				isReplaced[resource{r.Cluster.File, r.ClusterName()}] = true
+			}
+		}
+		for _, c := range f.Configs {
+			if replaced[c.Message] {
+				isReplaced[resource{c.Entry.File, c.Entry.Name}] = true
+			}
+		}
+
+		if len(isReplaced) > 0 {
+			isWanted := func(e diag.Finding) bool { return e.IsInvalid() && isReplaced[resource{e.File, e.Resource}] }
+			errors = append(errors, grouping.Where(inv.workspace.Findings(f), isWanted)...)
+		}
+	}
+	return errors
+}
