@@ -125,6 +125,10 @@ func (f *File) dropReplaced(isReplaced func(proto.Message) bool) {
 	var kept []*eds.Resource
 	for _, r := range f.Resources {
 		switch {
+		case r.Cluster != nil && r.Cluster.FromFlag: // each assignment of that name has it
+			if !isReplaced(r.Assignment) {
+				kept = append(kept, r)
+			}
 		case r.Cluster != nil && r.Bootstrap == nil && isReplaced(r.Cluster.Message):
 		case !isReplaced(r.Assignment) || r.Cluster != nil && r.NamedBy == nil:
 			kept = append(kept, r)

@@ -20,7 +20,7 @@ func (inv *Inventory) ReplacedErrors() (errors []diag.Finding) {
 			if replaced[r.Assignment] {
 				isReplaced[resource{r.File, r.Name}] = true
 			}
-			if r.Cluster != nil && replaced[r.Cluster.Message] {
+			if r.Cluster != nil && !r.Cluster.FromFlag && replaced[r.Cluster.Message] {
 				isReplaced[resource{r.Cluster.File, r.ClusterName()}] = true
 			}
 		}
