@@ -138,3 +138,12 @@ func TestWhatDoesNotFailOver(t *testing.T) {
 		subsets.observed("a subset", counters{}, refused.times(50), "requests_fail host-failing web | from a subset"+advice),
 	})
 }
+
+func TestRuntimeMayTurnARouteOn(t *testing.T) {
+	const off = "{match: {prefix: /, runtime_fraction: {default_value: {numerator: 0}, runtime_key: next}}, route: {cluster: api}}"
+	site := rig{clusters: []string{emptyCluster("api")}, routes: []string{off, routeTo("/", "web")}}
+	runScenarios(t, []scenario{
+		site.observed("it has overrides", count("runtime: admin_overrides_active=1"), good.times(50), "requests_fail no-hosts api").
+			withGaps("ADMIN/runtime"),
+	})
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
@@ -51,7 +52,7 @@ func (w *walk) followRoutes(p *routing.Proxy) error {
 			w.missingRoutes(p, flow)
 		}
 
-		from.flow, from.facts = flow, outage.OfRoute(p.Deployment, flow, w.Client)
+		from.flow, from.facts = flow, w.factsOf(p, flow)
 		if !from.isNeeded() {
 			neverChosen = append(neverChosen, from)
 			continue
@@ -90,6 +91,25 @@ func (w *walk) followRoutes(p *routing.Proxy) error {
 		w.addMissingMirrors(p)
 	}
 	return w.examineCalls(p, found, o)
+}
+
+// factsOf assumes that a route gets requests if a running proxy may have another value for the key of its runtime_fraction.
+func (w *walk) factsOf(p *routing.Proxy, flow *route.Flow) outage.Facts {
+	facts := outage.OfRoute(p.Deployment, flow, w.Client)
+	sender, _ := flow.Sender()
+	running := w.proxies[p.File]
+	if running == nil || sender.Route.GetMatch().GetRuntimeFraction().GetRuntimeKey() == "" {
+		return facts
+	}
+
+	var bootstrap *bootstrapv3.Bootstrap
+	if p.Bootstrap != nil {
+		bootstrap = p.Bootstrap.Message
+	}
+	if admindump.RuntimeMayDiffer(running.Overrides, bootstrap) {
+		facts.Reach = max(facts.Reach, outage.Assumed)
+	}
+	return facts
 }
 
 // examineNeverChosen examines the clusters to which only routes without requests lead.
