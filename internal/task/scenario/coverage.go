@@ -27,7 +27,8 @@ func (p *Plan) withExemptions(subjects []Subject) []Subject {
 
 		// The result of an aggregate cluster is for requests without metadata, so it does not show an empty subset.
 		isAsWritten := p.Failures == "" && !HasWhatIfs(s.Options)
-		if isAsWritten && s.Arrivals.HaveRoutes && outage.MayHaveHostInService(s.Resource.Assignment) {
+		hasDrops := len(s.Resource.Assignment.GetPolicy().GetDropOverloads()) > 0 // which an aggregate does not apply
+		if isAsWritten && !hasDrops && s.Arrivals.HaveRoutes && outage.MayHaveHostInService(s.Resource.Assignment) {
 			c.Fault, c.IsJudged = outage.Refusing, nil
 		}
 		subjects[i].isExempt = !outage.Simulate.Counts(outage.Of(c))
