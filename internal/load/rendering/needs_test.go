@@ -207,7 +207,7 @@ func TestValuesThatNeedRendering(t *testing.T) {
 		{"shop/eu.yaml", "other: 1", "other: 2", true},
 		{"env/prod.yaml.j2", "port: 80", "port: 81", true},
 		{"env/prod.tftpl", "port: 80", "port: 81", true},
-		{"shop/scripts/auth.lua", "a()", "b()", true},
+		{"shop/scripts/release.sh", "a", "b", false},
 		{"shop/LICENSE", "a", "b", false},
 		{"env/Makefile", "port: a", "port: b", false},
 		{"env/values.yaml", "{port: 80, theme: a}", "{port: 80, theme: b}", false},
@@ -227,6 +227,13 @@ func TestValuesThatNeedRendering(t *testing.T) {
 		if got := needsOf(t, charts, texts{tt.file: tt.before}, texts{tt.file: tt.after}); got != want {
 			t.Errorf("%s with %q: got %q, want %q", tt.file, tt.after, got, want)
 		}
+	}
+}
+
+func TestFileThatAChartMayInclude(t *testing.T) {
+	chart := texts{"shop/Chart.yaml": "name: shop", "shop/templates/a.yaml": "kind: EnvoyFilter\ncode: {{ .Files.Get .Values.script }}"}
+	if got := needsOf(t, chart, texts{"shop/scripts/auth.lua": "a()"}, texts{"shop/scripts/auth.lua": "b()"}); got != "helm template shop" {
+		t.Errorf("got %q", got)
 	}
 }
 

@@ -1,6 +1,7 @@
 package rendering
 
 import (
+	"bytes"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -37,7 +38,7 @@ func (a *Advisor) valuesFileNeeds(path string) []Need {
 		case home == nil && a.isRendered(resolve(chart.dir, chartFile)) && !a.after.isMostlyFor(chart, before) && !a.after.isMostlyFor(chart, after):
 		case home == nil:
 			readers = append(readers, a.after.chartsThatRead(keys, chart)...)
-		case chart == home && mayBeInput(home.dir, path):
+		case chart == home && mayBeInput(home.dir, path) && (mayHoldValues(path) || c.readsFiles(chart)):
 			readers = append(readers, chart)
 		}
 	}
@@ -46,8 +47,12 @@ func (a *Advisor) valuesFileNeeds(path string) []Need {
 	}
 
 	need := Need{Kind: "values file", Path: c.relative(path)}
+	option := " -f " + cmdline.Quote(need.Path)
+	if !mayHoldValues(path) {
+		need.Kind, option = "chart's file", ""
+	}
 	for _, chart := range grouping.Distinct(readers) {
-		need.Commands = append(need.Commands, c.command(chart)+" -f "+cmdline.Quote(need.Path))
+		need.Commands = append(need.Commands, c.command(chart)+option)
 		need.Dirs = append(need.Dirs, c.relative(chart.dir))
 	}
 	return []Need{need}
@@ -102,6 +107,16 @@ func mayBeInput(chart, path string) bool {
 	inside, _ := filepath.Rel(chart, path) // both are absolute
 	others := []string{".*", ".*/**", "{ci,tests,docs}/**", "{README,LICENSE,NOTICE,CHANGELOG,OWNERS,CODEOWNERS,Makefile}*", "*.{png,svg,jpg}"}
 	return !input.Match(others, filepath.ToSlash(inside))
+}
+
+// readsFiles reports whether a template of a chart can include its other files.
+func (c *Catalog) readsFiles(chart *bundle) bool {
+	for path := range chart.files {
+		if bytes.Contains(c.read(path), []byte(".Files")) {
+			return true
+		}
+	}
+	return false
 }
 
 // settingsOf returns the top-level keys that a chart's values.yaml or its templates name.
