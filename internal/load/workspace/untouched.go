@@ -2,6 +2,8 @@ package workspace
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -63,7 +65,8 @@ func findUntouched(loads [2]*partsLoading) untouched {
 	var listed [2]map[string][]string
 	parallel.For(len(loads), len(loads), func(i int) { listed[i] = loads[i].inputsByEnvironment() })
 	t := &touchTest{sides: [2]*Workspace{loads[0].Workspace, loads[1].Workspace}}
-	t.isInputName = grouping.Set(slices.Concat(loads[0].found, loads[1].found), func(in *input.File) string { return path.Base(in.Name) })
+	inputNames := grouping.Map(slices.Concat(loads[0].found, loads[1].found), func(in *input.File) string { return in.Name })
+	t.isInputName = grouping.Set(fileWords(inputNames...), path.Base)
 
 	environments := loads[1].projects.Environments()
 	isUntouched := make([]bool, len(environments))
@@ -121,16 +124,17 @@ func (l *partsLoading) needsUntouched() bool {
 
 // touchTest tells from git and from the texts whether a change can affect an environment. It decodes no resource.
 type touchTest struct {
+	isInputName map[string]bool // by base name, and for a template also by that of its output
 	sides       [2]*Workspace
-	isInputName map[string]bool // by base name
 	outlines    memo[outline]
 }
 
 // outline is what a touchTest needs to know of a file.
 type outline struct {
-	isPlain   bool // YAML or JSON that is neither a template nor a manifest
-	isEnvoys  bool
-	mayBePath []string // its values that may name a file
+	isPlain     bool // YAML or JSON that is neither a template nor a manifest
+	isEnvoys    bool
+	isBootstrap bool
+	mayBePath   []string // its values that may name a file
 }
 
 // isUntouched reports whether an environment has plain files of configuration, and they and all that they name are unchanged.
@@ -140,10 +144,13 @@ func (t *touchTest) isUntouched(environment string, names []string) bool {
 	}
 
 	isOwn := grouping.Set(names, func(name string) string { return name })
+	bootstraps := grouping.Where(names, func(name string) bool { return t.outlineOf(name).isBootstrap }) // a path may start at either
 	hasConfiguration := false
 	for _, name := range names {
-		o := t.outlines.get(name, func() outline { return t.sides[1].outlineOf(name) })
-		isKept := func(reference string) bool { return t.keepsTarget(environment, isOwn, name, reference) }
+		o := t.outlineOf(name)
+		isKept := func(reference string) bool {
+			return grouping.Every(append(slices.Clip(bootstraps), name), func(from string) bool { return t.keepsTarget(environment, isOwn, from, reference) })
+		}
 		if !o.isPlain || !grouping.Every(o.mayBePath, isKept) {
 			return false
 		}
@@ -155,24 +162,39 @@ func (t *touchTest) isUntouched(environment string, names []string) bool {
 // keepsTarget reports whether a reference leads to the same unchanged file on both sides, or on neither to any. Configuration must
 // be the environment's own, because its references are not followed here.
 func (t *touchTest) keepsTarget(environment string, isOwn map[string]bool, from, reference string) bool {
-	was, _, oldErr := t.sides[0].inDeclared(environment).ReadReferenced(from, reference)
-	now, _, err := t.sides[1].inDeclared(environment).ReadReferenced(from, reference)
+	was, _, oldErr := t.sides[0].inDeclared(environment).readPlainReference(from, reference)
+	now, text, err := t.sides[1].inDeclared(environment).readPlainReference(from, reference)
 	switch {
 	case oldErr != nil && err != nil:
-		return !t.isInputName[path.Base(reference)] // the loader has a last resort
+		return !t.isInputName[path.Base(reference)] // a template may stand in for it
 	case oldErr != nil || err != nil || was != now:
 		return false
 	}
-	return t.sides[1].config.Change.IsUnchanged(now) && (isOwn[now] || !hasConfigExtension(now))
+
+	mayBeConfiguration := hasConfigExtension(now) || skim.MayReference(now, text)
+	return t.sides[1].config.Change.IsUnchanged(now) && (isOwn[now] || !mayBeConfiguration)
 }
 
-func (w *Workspace) outlineOf(name string) outline {
+// readPlainReference is ReadReferenced with the loader's last resort.
+func (w *Workspace) readPlainReference(from, reference string) (string, []byte, error) {
+	found, text, err := w.ReadReferenced(from, reference)
+	if errors.Is(err, fs.ErrNotExist) {
+		return w.readBelow(from, reference)
+	}
+	return found, text, err
+}
+
+func (t *touchTest) outlineOf(name string) outline {
+	return t.outlines.get(name, func() outline { return t.sides[1].readOutline(name) })
+}
+
+func (w *Workspace) readOutline(name string) outline {
 	text, err := w.readRegular(name)
 	if err != nil || !isYAMLOrJSON(name) || !isText(name, text) || k8s.IsManifest(text) || len(placeholder.Find(text)) > 0 {
 		return outline{}
 	}
 
-	o := outline{isPlain: true, isEnvoys: skim.MentionsEnvoy(text)}
+	o := outline{isPlain: true, isEnvoys: skim.MentionsEnvoy(text), isBootstrap: skim.HasBootstrap(text)}
 	if !skim.ContainsAny(text, "path", "filename", "escriptor") {
 		return o
 	}
