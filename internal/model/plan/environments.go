@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // This file pairs the files that the settings list.
@@ -124,7 +125,7 @@ func deployed(members []member) []*item {
 	latest := map[identity][]member{} // the served ones
 	for _, m := range members {
 		hasBootstrap[m.layer] = hasBootstrap[m.layer] || m.kind == proxyKind
-		if id := (identity{m.kind, m.name}); m.isServed() {
+		if id := (identity{m.kind, m.name}); m.isReplaceable() {
 			latest[id] = append(slices.DeleteFunc(latest[id], func(other member) bool { return other.layer < m.layer }), m)
 			latest[id] = slices.DeleteFunc(latest[id], func(other member) bool { return other.layer < latest[id][0].layer })
 		}
@@ -133,13 +134,13 @@ func deployed(members []member) []*item {
 	var items []*item
 	for _, m := range members {
 		successors := grouping.Where(latest[identity{m.kind, m.name}], func(later member) bool {
-			return later.layer > m.layer && (m.isServed() || m.isInOwnFile() && !hasBootstrap[later.layer])
+			return later.layer > m.layer && (m.isReplaceable() || m.isInOwnFile() && !hasBootstrap[later.layer])
 		})
 		if len(successors) == 0 {
 			copies[m.item] = copyOf(m.item)
 			items = append(items, copies[m.item])
 		}
-		for _, later := range grouping.Where(successors, func(member) bool { return !m.isServed() }) {
+		for _, later := range grouping.Where(successors, func(member) bool { return !m.isReplaceable() }) {
 			standIn := copyOf(later.item)
 			standIn.home, standIn.root, standIn.isLoaded, standIn.loader = m.home, m.root, m.isLoaded, m.loader
 			items = append(items, standIn)
@@ -151,6 +152,12 @@ func deployed(members []member) []*item {
 		i.isLoaded = i.isLoaded && (i.kind != hostsKind || i.loader != nil) // the successor of its cluster can take it
 	}
 	return items
+}
+
+// isReplaceable reports whether an item is served, also if it is an assignment whose cluster the user has given.
+func (i *item) isReplaceable() bool {
+	hasGivenCluster := i.kind == hostsKind && i.resource.Cluster != nil && i.resource.Cluster.FromFlag
+	return i.isServed() || hasGivenCluster && i.file == i.rootName && i.resource.Shape != eds.ShapeBootstrap
 }
 
 // isInOwnFile reports whether a reference leads to an item, as opposed to its being a part of its bootstrap or cluster.
