@@ -9,8 +9,10 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/moved"
 	"github.com/edsctl/edsctl/internal/load/project"
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/read/checkout"
@@ -75,10 +77,13 @@ func (o *Options) newSettings(ctx context.Context) (*config.File, error) {
 
 // checkEnvironments fails if the new side lacks a path that its settings list. A path whose files are deleted goes to s.DeletedPaths.
 func (o *Options) checkEnvironments(ctx context.Context, s *Sides) error {
-	origins := slices.Collect(maps.Values(s.Checkout.Origins))
+	origins := sync.OnceValue(func() []string {
+		change := moved.Change{Old: o.Base, New: s.New.Config.Input.Tree, Files: s.Checkout.Changed}
+		return slices.Collect(maps.Values(change.Origins(ctx, func(string) bool { return true })))
+	})
 	isDeleted := func(name string) bool {
 		liesInIt := func(origin string) bool { return checkout.Contains(o.Base.Abs(name), o.Base.Abs(origin)) }
-		return !o.isNew(name) && !slices.ContainsFunc(origins, liesInIt)
+		return !o.isNew(name) && !slices.ContainsFunc(origins(), liesInIt)
 	}
 
 	now := s.New.Config
