@@ -135,7 +135,7 @@ func TestGateReviewsSiblingThatItHasNotCompared(t *testing.T) {
 
 	sound := cartAndSearch().atAddress(t, cacheInADSMode)
 	saved := saveIn(t, t.TempDir(), "cart.yaml", expectRun(t, exit.OK, "", "fetch", sound, "cart", "--with-clusters", "--timeout=50s"))
-	expectRun(t, exit.Findings, `FAIL.*Envoy rejects.*"db.internal"`, "diff", saved, server+"/cart", "--gate=strict", "--timeout=50s")
+	expectRun(t, exit.Findings, "REVIEW.*search", "diff", saved, server+"/cart", "--gate=strict", "--timeout=50s")
 
 	expectRun(t, exit.OK, "192.0.2.9", "diff", invalid.atAddress(t, cacheInADSMode), server, "--name=cart", "--gate=strict", shortWait)
 }
@@ -148,7 +148,7 @@ func TestGateSaysThatItHasNotReadSiblings(t *testing.T) {
 	invalid := changed.with("192.0.2.2", "db.internal")
 	for _, server := range []string{"xds://" + invalid.atAddress(t, ordinaryADS), invalid.asUnfilteredServer(t)} {
 		expectRun(t, exit.OK, `PASS.*not checked: the server's other assignments.*"search".*--name`, "diff", saved, server+"/cart", "--gate=strict")
-		expectRun(t, exit.Findings, "REVIEW.*search", "diff", saved, server, "--name=cart", "--gate=strict")
+		expectRun(t, exit.Findings, `FAIL.*Envoy rejects.*"db.internal"`, "diff", saved, server, "--name=cart", "--gate=strict")
 	}
 
 	for name, tt := range map[string]struct {
