@@ -38,7 +38,7 @@ type search struct {
 	unusable      []*File         // templates and damaged files
 	beside, aloof map[string]bool // see project.Files
 	notes         diag.Notes
-	unreadable    sync.Map // the error for each file that could not be read, by name
+	unreadable    *sync.Map // the error for each file that could not be read, by name
 
 	// isForFindings is set if nothing is simulated or compared, so that more placeholders can get samples.
 	isForFindings bool
@@ -56,7 +56,7 @@ type text struct {
 
 // newSearch reads the project around some arguments, apart from the files that are known already. walked are the user's paths.
 func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument, known, walked []string, keys keyUses) *search {
-	s := &search{Workspace: w.derive(), topics: plan.NewTopics(), keyUses: keys}
+	s := &search{Workspace: w.derive(), topics: plan.NewTopics(), keyUses: keys, unreadable: &sync.Map{}}
 	s.focus = focus.New(w.config.Input.Tree, w.scope)
 	s.focus.AddFiles(known...)
 	if w.config.Place.Of != "" {
