@@ -9,13 +9,10 @@ import (
 // ShowsAllClusters reports whether a bootstrap has every cluster of its proxy, or loads it from a file that could be read. b may be nil.
 func ShowsAllClusters(b *eds.Bootstrap) bool { return b != nil && (!b.HasCDS || b.CDSClusters != nil) }
 
-// HasAllClusters reports whether the input has a bootstrap that was written for the proxy, and all its clusters. d may be nil.
+// HasAllClusters reports whether the input has a bootstrap that asks for clusters, and the whole CDS response. A bootstrap without
+// CDS may be that of a development proxy, which only shares a name with the routes. d may be nil.
 func (d *Deployment) HasAllClusters() bool {
-	if !d.Complete() || d.Bootstrap == nil || d.dumped {
-		return false
-	}
-	b := d.Bootstrap.Message
-	return b.GetStaticResources() != nil || b.GetDynamicResources() != nil // and not only a node
+	return d.Complete() && d.Bootstrap != nil && d.Bootstrap.HasCDS && !d.dumped
 }
 
 // Lacks reports whether the deployment is Complete and has no cluster of that name. d may be nil.
