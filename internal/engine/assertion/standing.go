@@ -32,7 +32,7 @@ var flagVariables = []string{"capacity", "failures", "fleet", "keys", "outcome",
 // CheckStanding returns the first mistake in a standing assertion.
 func CheckStanding(text string) error {
 	if err := checkSize(text); err != nil {
-		return fmt.Errorf("the assertion is too large: %w", err)
+		return fmt.Errorf("the assertion is too large for the cost limit: %w", err)
 	}
 	compiled, err := Compile([]string{text})
 	if err != nil {
