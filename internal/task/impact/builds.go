@@ -77,6 +77,10 @@ func (c *buildPairs) takeOver(e environment) bool {
 			return e[i].IsEmpty() // each build is then paired with its own files
 		}
 
+		if i == 0 { // the build got nothing from unlisted files, so what is there now has left it
+			e[1].Borrowed = nil
+		}
+
 		var versions [2]loadable
 		versions[i], versions[1-i] = own[0], e[1-i]
 		c.take(e)
