@@ -231,7 +231,7 @@ func TestValuesThatNeedRendering(t *testing.T) {
 }
 
 func TestFileThatAChartMayInclude(t *testing.T) {
-	chart := texts{"shop/Chart.yaml": "name: shop", "shop/templates/a.yaml": "kind: EnvoyFilter\ncode: {{ .Files.Get .Values.script }}"}
+	chart := texts{"shop/Chart.yaml": "name: shop", "shop/templates/a.yaml": "kind: VirtualService\ncode: {{ .Files.Get .Values.script }}"}
 	if got := needsOf(t, chart, texts{"shop/scripts/auth.lua": "a()"}, texts{"shop/scripts/auth.lua": "b()"}); got != "helm template shop" {
 		t.Errorf("got %q", got)
 	}
