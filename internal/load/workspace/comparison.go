@@ -46,10 +46,13 @@ func Inventories(ctx context.Context, sides [2]*Workspace, args [2][]string) (in
 
 	shared := document.NewShared()
 	for _, w := range sides {
-		w.config.Shared = shared
+		w.config.Shared, w.config.lists = shared, &parsedLists{}
 		clear(w.loaders) // those that have read the cluster file share nothing
 	}
 
+	if sides[0].config.ParsedOnce != nil {
+		sides[0].config.lists = sides[1].config.lists
+	}
 	sides[1].config.readOld = oldReader(sides[0], sides[1])
 
 	var loads [2]*partsLoading

@@ -235,7 +235,7 @@ func (w *Workspace) parseOpened(ctx context.Context, f *File) {
 	default:
 		parsed := w.parseManifest(f.Name, f.original, f.Named)
 		if parsed == nil {
-			parsed = w.Parse(f.Name, f.original, f.Named)
+			parsed = w.parseList(f.Name, f.original, f.Named)
 		}
 		parsed.isBlank = isBlank(f.original)
 		*f = *parsed

@@ -14,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// Load reads the scope anew, because a comparison changes what it is given. It returns the workspace in which its references lead
+// Load links the scope anew, because a comparison changes what it is given. It returns the workspace in which its references lead
 // to its own files.
 func (s *Scope) Load(ctx context.Context) (*Inventory, *Workspace, error) {
 	w := s.whole.workspace.in(s.paths)
@@ -62,7 +62,7 @@ func (s *Scope) texts() (inputs []*input.File, _ error) {
 	}
 
 	for _, name := range grouping.Distinct(names) {
-		text, err := s.whole.workspace.readRegular(name)
+		text, err := s.textOf(name)
 		if err != nil {
 			return nil, &ReadError{name, err}
 		}
@@ -71,6 +71,13 @@ func (s *Scope) texts() (inputs []*input.File, _ error) {
 		inputs = append(inputs, in)
 	}
 	return inputs, nil
+}
+
+func (s *Scope) textOf(name string) ([]byte, error) {
+	if readings := s.known[name]; len(readings) > 0 && readings[0].original != nil {
+		return readings[0].original, nil
+	}
+	return s.whole.workspace.readRegular(name)
 }
 
 // workloads returns the inputs without configuration that may have pods, unless only other environments list them.
@@ -89,14 +96,8 @@ func (s *Scope) workloads() (names []string) {
 
 // link pairs the files of the scope, and returns them without the resources that its later paths replace.
 func (s *Scope) link(w *Workspace, files []*File) []*File {
-	locate := func(name string) plan.Place {
-		place := w.projects.Place(name)
-		place.IsArgument, place.Listings = true, nil
-		if i := s.LayerOf(name); i >= 0 {
-			place.Listings = []plan.Listing{{Environment: s.Environment, Layer: i}}
-		}
-		return place
-	}
+	var places memo[plan.Place]
+	locate := func(name string) plan.Place { return places.get(name, func() plan.Place { return s.placeOf(name) }) }
 
 	markRoots(files)
 	tolerateEmptyLists(files)
@@ -118,6 +119,16 @@ func (s *Scope) link(w *Workspace, files []*File) []*File {
 	applyLinks(files, planned)
 	w.checkNames(files, nil)
 	return files
+}
+
+// placeOf returns the place of a file in a project that has only this scope.
+func (s *Scope) placeOf(name string) plan.Place {
+	place := s.whole.workspace.projects.Place(name)
+	place.IsArgument, place.Listings = true, nil
+	if i := s.LayerOf(name); i >= 0 {
+		place.Listings = []plan.Listing{{Environment: s.Environment, Layer: i}}
+	}
+	return place
 }
 
 // dropReplaced removes some served resources from an unlinked file. A cluster whose EDS file is replaced asks for its hosts again.

@@ -86,6 +86,8 @@ type Config struct {
 	ParsedOnce *ParsedOnce
 	// Shared, if set, parses equal texts only once. It suits a command that reads its files twice, because it keeps them all.
 	Shared *document.Shared
+	// lists is set for the sides of a comparison. They have the same one if they have ParsedOnce.
+	lists *parsedLists
 	// Change is set for both sides of a comparison with a revision.
 	Change *Change
 	// readOld is set for the new side of a comparison of two whole projects. It reads the old version of one of its files.

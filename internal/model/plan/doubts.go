@@ -10,7 +10,8 @@ import (
 // findDoubts returns the skipped links that are the nearest for one of their ends, unless nearer routes of the same name replace
 // their own, and the links of an earlier version.
 func (x *index) findDoubts(certain pairs, past *history) []link {
-	if !x.hasRivals() {
+	isSender := func(i *item) bool { return len(i.clusters()) > 0 }
+	if grouping.Every(x.items, (*item).isListed) || !x.hasRivals() || !slices.ContainsFunc(x.openItems(), isSender) {
 		return past.links
 	}
 

@@ -87,18 +87,26 @@ func withoutShadowed(members []member) []member {
 	return grouping.Where(members, func(m member) bool { return !isShadowed[m.rootName] && (!m.isForeign || !isShadowed[m.file]) })
 }
 
-func (x *index) pairEnvironments() pairs {
-	all := pairs{replaced: map[*item]bool{}, withoutHosts: map[*item]bool{}}
+// replaced returns the items that are deployed in none of their environments.
+func (x *index) replaced() map[*item]bool {
+	replaced := map[*item]bool{}
 	for _, e := range x.environments {
 		for _, m := range e.members {
-			all.replaced[m.item] = true
+			replaced[m.item] = true
 		}
 	}
 
 	for _, e := range x.environments {
 		for _, i := range e.deployed {
-			delete(all.replaced, i.original)
+			delete(replaced, i.original)
 		}
+	}
+	return replaced
+}
+
+func (x *index) pairEnvironments() pairs {
+	all := pairs{replaced: x.replaced(), withoutHosts: map[*item]bool{}}
+	for _, e := range x.environments {
 		own := infer(e.deployed, terms{})
 		all.addDeclared(own, e.name)
 		for _, l := range own.links {

@@ -21,7 +21,7 @@ type Scope struct {
 
 // Replaced returns the resources of some files that later paths replace in all their environments.
 func Replaced(files []*eds.File, locate func(file string) Place) map[proto.Message]bool {
-	return messagesOf(newIndex(files, locate).pairEnvironments().replaced)
+	return messagesOf(newIndex(files, locate).replaced())
 }
 
 // scopes returns one for each environment that lists any item. earlier may be nil.
