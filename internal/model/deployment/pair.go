@@ -30,7 +30,7 @@ type use struct {
 }
 
 func newUse(planned Use) *use {
-	u := &use{Use: planned, resource: cmp.Or(planned.Hosts, planned.Cluster), reaches: map[proto.Message]Reach{}}
+	u := &use{Use: planned, resource: cmp.Or(planned.Hosts, planned.Cluster)}
 	u.first = u
 	return u
 }
@@ -39,6 +39,9 @@ func newUse(planned Use) *use {
 func (u *use) join(first *use) {
 	u.first = first
 	first.equals = append(first.equals, u)
+	if first.reaches == nil {
+		first.reaches = map[proto.Message]Reach{}
+	}
 	for _, reach := range u.Routes {
 		first.reaches[reach.Message] = reach
 	}
@@ -52,7 +55,7 @@ type hostsKey struct {
 
 // addUses gives the assignments their clusters.
 func (s *Set) addUses(planned []Use) {
-	distinct := map[*eds.Resource][]*use{}
+	distinct, equality := map[*eds.Resource][]*use{}, clusterEquality{}
 	for _, p := range planned {
 		u, cluster := newUse(p), p.Cluster.Cluster.Message
 		s.byCluster[cluster] = append(s.byCluster[cluster], u)
@@ -64,7 +67,8 @@ func (s *Set) addUses(planned []Use) {
 		}
 
 		u.resource = attachCluster(p.Hosts, p.Cluster)
-		if i := slices.IndexFunc(distinct[p.Hosts], u.hasEqualCluster); i >= 0 {
+		hasEqualCluster := func(other *use) bool { return equality.holds(p.Cluster, other.Cluster) }
+		if i := slices.IndexFunc(distinct[p.Hosts], hasEqualCluster); i >= 0 {
 			u.join(distinct[p.Hosts][i])
 			continue
 		}
@@ -96,9 +100,16 @@ func reportAmbiguity(uses []*use) {
 	}
 }
 
-func (u *use) hasEqualCluster(other *use) bool {
-	a, b := u.Cluster, other.Cluster
-	return proto.Equal(a.Cluster.Message, b.Cluster.Message) && balanceAlike(a.Surroundings(), b.Surroundings())
+// clusterEquality compares two clusters only once, however many assignments they share.
+type clusterEquality map[[2]*eds.Resource]bool
+
+func (known clusterEquality) holds(a, b *eds.Resource) bool {
+	areEqual, isKnown := known[[2]*eds.Resource{a, b}]
+	if !isKnown {
+		areEqual = proto.Equal(a.Cluster.Message, b.Cluster.Message) && balanceAlike(a.Surroundings(), b.Surroundings())
+		known[[2]*eds.Resource{a, b}] = areEqual
+	}
+	return areEqual
 }
 
 // balanceAlike reports whether the same cluster is certain to get the same traffic under both bootstraps, which may be nil.

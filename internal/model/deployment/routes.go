@@ -67,6 +67,8 @@ type routing struct {
 	spare  controlplane.SpareHosts
 	usages map[string]Usage
 
+	jointUsages sync.Map // a func() Usage for each cluster
+
 	indexSenders sync.Once
 	senders      map[string][]Sender
 

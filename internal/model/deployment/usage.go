@@ -2,6 +2,7 @@ package deployment
 
 import (
 	"cmp"
+	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
@@ -58,13 +59,20 @@ func (d *Deployment) Usage(cluster string) Usage {
 
 // JointUsage is Usage for all linked routes that lead to the hosts of a cluster, including those of other proxies. d may be nil.
 func (d *Deployment) JointUsage(cluster string) Usage {
-	usage := d.Usage(cluster)
-	if r := d.Assignment(cluster); r != nil {
+	r := d.Assignment(cluster)
+	if r == nil {
+		return d.Usage(cluster)
+	}
+
+	// A cluster can have hundreds of assignments, each of which asks.
+	joint, _ := d.routing.jointUsages.LoadOrStore(cluster, sync.OnceValue(func() Usage {
+		usage := d.Usage(cluster)
 		for _, user := range d.linkedRouting(r).Users {
 			usage = usage.union(user.Usage(cluster))
 		}
-	}
-	return usage
+		return usage
+	}))
+	return joint.(func() Usage)()
 }
 
 // Usages returns the usage of every cluster that a route, a proxy or an aggregate cluster names.
