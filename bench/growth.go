@@ -37,6 +37,7 @@ func growth(ctx context.Context, w io.Writer, o options, p programs) (missed int
 		{name: "growth: the gate on 200 Kustomize overlays, against 20", size: 200, files: overlays, args: gate},
 		{name: "growth: validate on 300 environments that repeat their names, against 30", size: 300, files: environments, args: command{"validate", "."}},
 		{name: "growth: the gate on 300 environments that repeat their names, against 30", size: 300, files: environments, args: gate},
+		{name: "growth: validate on 180 tied proxies and folders of hosts, against 18", size: 180, files: tiedProxies, args: command{"validate", "."}},
 		{name: "growth: why on a bootstrap with 1,500 routes, against 150", size: 1500, files: staticRoutes, args: command{"why", "."}},
 	} {
 		if !o.wants(r.name) {

@@ -114,9 +114,13 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
+	declared, err := environmentRows(ctx, o, programs)
+	if err != nil {
+		return 0, err
+	}
 	w := os.Stdout
 	fmt.Fprintf(w, rowFormat, "EDSCTL", "BASELINE", "RATIO", "BAR", "RESULT", "WHAT")
-	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, repository, manifests, site) {
+	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, repository, manifests, site, declared) {
 		if !o.wants(r.name) {
 			continue
 		}
