@@ -75,11 +75,11 @@ func isChartValues(n document.Node) bool {
 	return envoyjson.Has(n, "resources") && !envoyjson.IsSequence(resources) && !onlyKeys(n, responseKeys...) || containsBootstrap(n, 0)
 }
 
-var bootstrapKey = lazy.Regexp(`(static|dynamic)(_r|R)esources`)
+var hasBootstrapKey = lazy.Matcher(`(static|dynamic)(_r|R)esources`, "ic_resources", "icResources")
 
 func containsBootstrap(n document.Node, depth int) bool {
 	if n.Kind() == document.Scalar {
-		return bootstrapKey().MatchString(n.Text())
+		return hasBootstrapKey(n.TextBytes())
 	}
 	if n.Kind() != document.Mapping && n.Kind() != document.Sequence || depth > 16 {
 		return false

@@ -12,14 +12,16 @@ import (
 )
 
 var (
-	// envoySyntax matches a key that only Envoy has, or the type of an assignment where a message declares it.
-	envoySyntax = lazy.Regexp(`(?m)(^|[\s{,"'])(static_resources|staticResources|dynamic_resources|[acl]ds_config|[acl]dsConfig|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
-		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`)
-	// routingType matches the declared type of a listener or route configuration.
-	routingType = lazy.Regexp(`(?m)^[^#\n]*@type["':\s]*[\w.]*/envoy\.[\w.]+\.(Listener|RouteConfiguration)\b`)
-	// resourceKey matches a key of a cluster, a listener or a route configuration. Web servers have virtual_hosts too, but no routes.
-	resourceKey = lazy.Regexp(`(?m)^([^#\n]*[\s{,"'])?(eds_cluster_config|edsClusterConfig|filter_chains|filterChains|api_listener|apiListener` +
-		`|(virtual_hosts|virtualHosts)["']?[ \t]*:(?s:.*)[\s{,"']routes)["']?[ \t]*:`)
+	// hasEnvoySyntax finds a key that only Envoy has, or the type of an assignment where a message declares it.
+	hasEnvoySyntax = lazy.Matcher(`(?m)(^|[\s{,"'])(static_resources|staticResources|dynamic_resources|[acl]ds_config|[acl]dsConfig|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)`+
+		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`,
+		"ic_resources", "icResources", "ds_config", "dsConfig", "load_assignment", "loadAssignment", "lb_endpoints", "lbEndpoints", "/envoy.")
+	// hasRoutingType finds the declared type of a listener or route configuration.
+	hasRoutingType = lazy.Matcher(`(?m)^[^#\n]*@type["':\s]*[\w.]*/envoy\.[\w.]+\.(Listener|RouteConfiguration)\b`, "@type")
+	// hasResourceKey finds a key of a cluster, a listener or a route configuration. Web servers have virtual_hosts too, but no routes.
+	hasResourceKey = lazy.Matcher(`(?m)^([^#\n]*[\s{,"'])?(eds_cluster_config|edsClusterConfig|filter_chains|filterChains|api_listener|apiListener`+
+		`|(virtual_hosts|virtualHosts)["']?[ \t]*:(?s:.*)[\s{,"']routes)["']?[ \t]*:`,
+		"eds_cluster_config", "edsClusterConfig", "filter_chains", "filterChains", "api_listener", "apiListener", "virtual_hosts", "virtualHosts")
 	// assignmentStart matches a text whose first key is the name of an assignment.
 	assignmentStart = lazy.Regexp(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)
 )
@@ -27,13 +29,13 @@ var (
 // looksLikeEnvoy reports whether a text that cannot be parsed is meant as Envoy configuration. A mere mention of
 // cluster_name is not enough: dashboards, Helm charts and other programs' settings use that word too.
 func (r *reader) looksLikeEnvoy() bool {
-	if (routingType().Match(r.src) || resourceKey().Match(r.src)) && !HasPlaceholder(string(r.src)) {
+	if (hasRoutingType(r.src) || hasResourceKey(r.src)) && !HasPlaceholder(string(r.src)) {
 		return true
 	}
 	if !r.isMarked() {
 		return false
 	}
-	if r.file.Format == Binary || envoySyntax().Match(r.src) {
+	if r.file.Format == Binary || hasEnvoySyntax(r.src) {
 		return true
 	}
 	return assignmentStart().Match(r.src) && !HasPlaceholder(string(r.src))

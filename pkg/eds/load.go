@@ -322,7 +322,7 @@ func (r *reader) rootMessage() string {
 	switch {
 	case r.opts.Source == FromBootstrap || r.opts.Shape == ShapeBootstrap:
 		return envoyapi.BootstrapMessage
-	case r.opts.Source == "" && bootstrapKey().Match(r.src):
+	case r.opts.Source == "" && hasBootstrapKey(r.src):
 		return envoyapi.BootstrapMessage
 	}
 	return envoyapi.ResponseMessage

@@ -35,8 +35,8 @@ type Argument struct {
 	IsNamed bool // as opposed to found in a directory
 }
 
-// Around lists the files around some arguments. walked are the directories in which these were found.
-func (p *Projects) Around(ctx context.Context, arguments []Argument, walked []string) Files {
+// Around lists the wanted files around some arguments. walked are the directories in which these were found.
+func (p *Projects) Around(ctx context.Context, arguments []Argument, walked []string, isWanted func(name string) bool) Files {
 	files := Files{Beside: map[string]bool{}, Aloof: map[string]bool{}}
 	isWalked := grouping.Set(walked, p.scope.Abs)
 	isListed := map[string]bool{"": true}
@@ -50,6 +50,8 @@ func (p *Projects) Around(ctx context.Context, arguments []Argument, walked []st
 		}
 	}
 
+	isArgument := grouping.Set(arguments, func(a Argument) string { return path.Base(a.Name) })
+	files.Names = grouping.Where(files.Names, func(name string) bool { return isWanted(name) || isArgument[path.Base(name)] })
 	members := grouping.Set(files.Names, func(name string) string { return name })
 	for _, same := range byDirectory {
 		isNamedApart := func(a Argument) bool { return a.IsNamed && (p.isApart(a.Name) || p.isIgnored(a.Name, members)) }
@@ -63,7 +65,7 @@ func (p *Projects) Around(ctx context.Context, arguments []Argument, walked []st
 		p.addAbove(&files, dirs, isListed, members)
 	}
 
-	files.Names = grouping.Distinct(files.Names)
+	files.Names = grouping.Distinct(grouping.Where(files.Names, isWanted))
 	isOpened := grouping.Set(byDirectory, func(same []Argument) string { return hiddenDirectoryOf(p.spell(p.scope.Abs(same[0].Name))) })
 	for _, name := range files.Names {
 		dir := hiddenDirectoryOf(name)

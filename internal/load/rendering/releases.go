@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/read/skim"
 )
 
 // values are the settings that a Flux HelmRelease or an Argo CD Application gives to a chart.
@@ -67,7 +68,12 @@ func (a *version) valuesIn(name string) (all []values) {
 		return nil
 	}
 
-	docs, _ := k8s.Parse(a.catalog.read(resolve(a.catalog.cwd, name)), document.Limits{}) // nothing deploys an invalid file
+	text := a.catalog.read(resolve(a.catalog.cwd, name))
+	if !skim.ContainsAny(text, "fluxcd.io", "argoproj.io") {
+		return nil
+	}
+
+	docs, _ := k8s.Parse(text, document.Limits{}) // nothing deploys an invalid file
 	for _, o := range k8s.Objects(docs...) {
 		switch spec := k8s.Child(o.Node, "spec"); {
 		case o.Group == "helm.toolkit.fluxcd.io" && o.Kind == "HelmRelease":

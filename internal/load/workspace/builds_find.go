@@ -28,8 +28,8 @@ func (w *Workspace) kustomizationsAround(ctx context.Context, reader *kustomize.
 		walked = args
 	}
 	arguments := grouping.Map(starts, func(name string) project.Argument { return project.Argument{Name: name} })
-	for _, file := range w.projects.Around(ctx, arguments, walked).Names {
-		if kustomize.IsFile(file) && !w.isInExcluded(file) {
+	for _, file := range w.projects.Around(ctx, arguments, walked, kustomize.IsFile).Names {
+		if !w.isInExcluded(file) {
 			names = append(names, w.scope.Abs(file))
 		}
 	}

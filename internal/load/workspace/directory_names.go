@@ -184,7 +184,7 @@ func reportUnused(a, c *eds.Resource) {
 func (d directory) checkCopies(isLoadedByFlag map[string]bool) {
 	var assignments []*eds.Resource
 	for _, f := range d.files {
-		if !f.isLoadedByNeighbour() && !isLoadedByFlag[AbsPath(f.Name)] {
+		if len(f.Resources) > 0 && !f.isLoadedByNeighbour() && !isLoadedByFlag[AbsPath(f.Name)] {
 			assignments = append(assignments, separateAssignments(f.writtenResources())...)
 		}
 	}

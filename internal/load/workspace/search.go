@@ -66,11 +66,11 @@ func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument,
 	if keys.hasProxies { // their files were walked, but are not among the known ones
 		walked = nil
 	}
-	around := w.projects.Around(ctx, arguments, walked)
+	around := w.projects.Around(ctx, arguments, walked, func(name string) bool { return mayBeLink(name) || mayBeNeighbour(name) })
 	s.beside, s.aloof, s.notes = around.Beside, around.Aloof, around.Notes
 	isKnown := grouping.Set(known, func(name string) string { return name })
 	names := slices.DeleteFunc(slices.Clone(around.Names), func(name string) bool {
-		return isKnown[name] || w.declared.untouched.files[name] || !hasConfigExtension(name) && !placeholder.MatchesSourceGlobs(name)
+		return isKnown[name] || w.declared.untouched.files[name] || !mayBeNeighbour(name)
 	})
 
 	s.unread = make([]*text, len(names))
@@ -132,8 +132,7 @@ func (s *search) isAboveExcluded(name string) bool {
 
 // linksAmong returns the symbolic links in the directories of some files.
 func (s *search) linksAmong(names []string) (links []string) {
-	mayMatter := func(name string) bool { return hasConfigExtension(name) || path.Ext(name) == "" } // such as "current"
-	dirs := grouping.Map(grouping.Where(names, mayMatter), path.Dir)
+	dirs := grouping.Map(grouping.Where(names, mayBeLink), path.Dir)
 	for _, dir := range grouping.Distinct(dirs) {
 		entries, _ := s.config.Input.Tree.ReadDir(dir) // one that cannot be listed has no links to follow
 		for _, entry := range entries {
@@ -313,6 +312,13 @@ func fileWords(names ...string) (words []string) {
 	}
 	return slices.Compact(slices.Sorted(slices.Values(words)))
 }
+
+func mayBeNeighbour(name string) bool {
+	return hasConfigExtension(name) || placeholder.MatchesSourceGlobs(name)
+}
+
+// mayBeLink reports whether a name suits a link to configuration, or to a directory such as "current".
+func mayBeLink(name string) bool { return hasConfigExtension(name) || path.Ext(name) == "" }
 
 func hasConfigExtension(name string) bool {
 	return slices.Contains([]string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".textproto", ".conf"}, strings.ToLower(path.Ext(name)))

@@ -57,7 +57,8 @@ var clusterNameSign = sync.OnceValue(func() *skim.WordScanner { return skim.NewW
 // a large text is judged by its top-level keys.
 func mayNameAssignment(text []byte) bool {
 	const large = 64 << 10
-	if hasWord := clusterNameSign().Match(text); !hasWord || len(text) < large {
+	hasWord := skim.ContainsAny(text, "luster", "LUSTER") && clusterNameSign().Match(text)
+	if !hasWord || len(text) < large {
 		return hasWord
 	}
 

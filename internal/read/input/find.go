@@ -243,5 +243,15 @@ func mayMatch(glob, name string) bool {
 	if dot < 0 || isInBraces || strings.ContainsAny(ending, `*?[]{}/\`) {
 		return true
 	}
-	return strings.Contains(ending, strings.TrimPrefix(path.Ext(name), "."))
+
+	extension := strings.TrimPrefix(path.Ext(name), ".")
+	if !strings.HasSuffix(glob, "}") {
+		return ending == extension
+	}
+	for alternative := range strings.SplitSeq(ending, ",") {
+		if alternative == extension {
+			return true
+		}
+	}
+	return false
 }

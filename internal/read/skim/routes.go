@@ -2,11 +2,11 @@ package skim
 
 import "github.com/edsctl/edsctl/internal/base/lazy"
 
-var bootstrapSection = lazy.Regexp(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*[:{]`)
+var hasBootstrapSection = lazy.Matcher(`(?m)^[^#\n]*\b(static|dynamic)(_r|R)esources["']?\s*[:{]`, "ic_resources", "icResources")
 
 // HasBootstrap reports whether a text has a bootstrap's section of resources, other than in a comment.
 func HasBootstrap(text []byte) bool {
-	return ContainsAny(text, "ic_resources", "icResources") && bootstrapSection().Match(text)
+	return hasBootstrapSection(text)
 }
 
 // MayRoute reports whether a text may say how requests reach the clusters of other files. A bootstrap without a config source uses

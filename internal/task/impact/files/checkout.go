@@ -26,7 +26,7 @@ import (
 var meshKind = lazy.Regexp(`(?m)^kind:\s*["']?(VirtualService|DestinationRule|EnvoyFilter|ServiceEntry|(HTTP|GRPC|TCP|TLS)Route)\b`)
 
 func configuresProxy(text []byte) bool {
-	return skim.MentionsEnvoy(text) || meshAPI().Match(text) || meshKind().Match(text)
+	return skim.MentionsEnvoy(text) || mentionsMesh(text) || meshKind().Match(text)
 }
 
 // unrendered is a chart, kustomization or file of values, with those of its files that changed.
@@ -40,7 +40,7 @@ type unrendered struct {
 // reviewCheckout reports the changed charts and kustomizations that no rendering uses. It adds their files to reported,
 // and returns the other changed files that no rendering uses.
 func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
-	if c.Checkout == nil {
+	if c.Checkout == nil || len(c.Checkout.Changed) == 0 {
 		return nil
 	}
 

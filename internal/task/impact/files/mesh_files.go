@@ -11,10 +11,10 @@ import (
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
-// meshAPI matches a text with objects or settings of a mesh, or with objects from which a controller generates routes.
-var meshAPI = lazy.Regexp(`apiVersion"?:\s*["']?((networking|security|extensions|install)\.istio\.io|` +
-	`gateway\.(networking\.k8s|envoyproxy)\.io|flagger\.app|serving\.knative\.dev)/|\bmeshConfig"?:|(?m:^ +mesh: [|>])|` +
-	`ingress(\.class|ClassName)["']?:\s*["']?istio`)
+// mentionsMesh finds a text with objects or settings of a mesh, or with objects from which a controller generates routes.
+var mentionsMesh = lazy.Matcher(`apiVersion"?:\s*["']?((networking|security|extensions|install)\.istio\.io|`+
+	`gateway\.(networking\.k8s|envoyproxy)\.io|flagger\.app|serving\.knative\.dev)/|\bmeshConfig"?:|(?m:^ +mesh: [|>])|`+
+	`ingress(\.class|ClassName)["']?:\s*["']?istio`, "istio", "gateway.", "flagger.app", "knative.dev", "meshConfig", "mesh: ")
 
 // meshContent is what a file has for a mesh or a gateway.
 type meshContent struct {
@@ -53,7 +53,7 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 			continue
 		}
 		content.search(file, doc.Root, input.Match([]string{"*values*", "kustomization.*"}, file))
-		if text := sourceOf(doc.Root); envoyType().Match(text) && !meshAPI().Match(text) {
+		if text := sourceOf(doc.Root); envoyType().Match(text) && !mentionsMesh(text) {
 			content.envoy += d.Digest(doc.Root)
 		}
 	}
@@ -61,12 +61,12 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 }
 
 func isMeshObject(o k8s.Object) bool {
-	return meshAPI().MatchString("apiVersion: "+o.APIVersion) || istio.IsMeshConfigMap(o) || istio.IsIngress(o)
+	return mentionsMesh([]byte("apiVersion: "+o.APIVersion)) || istio.IsMeshConfigMap(o) || istio.IsIngress(o)
 }
 
 // search finds the objects inside a value. Those in strings count only if the value is deployed, which a workflow is not.
 func (content *meshContent) search(file string, n document.Node, deployed bool) {
-	if n.Kind() == document.Scalar && deployed && meshAPI().Match(n.TextBytes()) {
+	if n.Kind() == document.Scalar && deployed && mentionsMesh(n.TextBytes()) {
 		content.quoted += textDigest(".yaml", n.TextBytes())
 	}
 	if n.Kind() == document.Alias {

@@ -124,7 +124,7 @@ func unevaluatedParts(s side.Side, f *workspace.File) ([]*textPart, []*meshObjec
 		t.kind = result.ReasonTemplate
 	case s.Workspace.PartlyTranslated(f):
 		t.kind = result.ReasonMeshObject
-	case meshAPI().Match(data), f.Rendering != nil && mayHaveResources && envoyType().Match(data):
+	case mentionsMesh(data), f.Rendering != nil && mayHaveResources && envoyType().Match(data):
 		content, ok := readMesh(f.Name, data)
 		if !ok {
 			t.kind = result.ReasonMeshObject

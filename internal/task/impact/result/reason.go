@@ -90,11 +90,14 @@ func (r Reason) WithAlias(alias string) Reason {
 	return r
 }
 
-var needsQuoting = lazy.Regexp(`[^\pL\pN_./:@+-]`)
+var (
+	needsQuoting    = lazy.Regexp(`[^\pL\pN_./:@+-]`)
+	plainSeparators = strings.NewReplacer(" > ", "/", "[", ".", "]", "")
+)
 
 // ShellWord returns a name in a form that needs no quoting in a shell or in YAML.
 func ShellWord(name string) string {
-	return needsQuoting().ReplaceAllString(strings.NewReplacer(" > ", "/", "[", ".", "]", "").Replace(name), "_")
+	return needsQuoting().ReplaceAllString(plainSeparators.Replace(name), "_")
 }
 
 // Group is equal for the reasons that one edit causes, and otherwise for those with one approval.
