@@ -90,7 +90,7 @@ func manualScript(t *testing.T, file, heading string, values map[string]string) 
 
 func startGuideLoop(t *testing.T, values map[string]string) *process {
 	t.Helper()
-	script := manualScript(t, "docs/reference/sync.md", "Leave sync running", values)
+	script := manualScript(t, "docs/reference/editing.md", "Leave sync running", values)
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", script)
 	cmd.Dir = t.TempDir()
 	cmd.Env = []string{"PATH=" + filepath.Dir(edsctlPath(t)) + ":" + os.Getenv("PATH")}

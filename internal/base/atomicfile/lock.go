@@ -13,7 +13,7 @@ import (
 
 const (
 	lockRetry   = 10 * time.Millisecond
-	lockTimeout = time.Minute
+	lockTimeout = time.Minute // how long a command waits for another that is writing the file
 )
 
 // ErrLocked reports that another process did not release a lock in time.

@@ -20,7 +20,8 @@ type FixRule struct {
 	fix     func(f *fixer, p diag.Problem) []document.Patch
 }
 
-// FixRules lists the rules with a certain fix, by id.
+// FixRules lists the rules with a certain fix, by id. merge-key has none, because expanding << would add values that Envoy
+// does not read now.
 func FixRules() []FixRule {
 	return []FixRule{
 		{"disable-overprovisioning-removed", "removes the field, which Envoy never implemented", false, (*fixer).removedField},

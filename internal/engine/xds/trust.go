@@ -135,7 +135,8 @@ func (d *Dial) verifyServer(chain []*x509.Certificate, roots *x509.CertPool, val
 	return certname.CheckDigests(chain[0], validation)
 }
 
-// acceptedNames returns the names of which the server's certificate must have one.
+// acceptedNames returns the names of which the server's certificate must have one: the pinned names, or else the SNI, or else
+// the server's address and its authority.
 func (d *Dial) acceptedNames(validation *tlsv3.CertificateValidationContext) []*certname.Pin {
 	if pins := certname.Pins(validation); len(pins) > 0 {
 		return pins

@@ -119,6 +119,7 @@ func (r evidenceRule) weighRefusals(now, earlier sample) weight {
 	return inconclusive
 }
 
+// refusalsRose reports whether refusals reach failingPercent, and their share has more than doubled.
 func (r evidenceRule) refusalsRose(now, earlier sample) bool {
 	return now.reaches(failingPercent) && r.exceeds(now, 2*earlier.rate())
 }

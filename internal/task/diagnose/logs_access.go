@@ -308,6 +308,7 @@ func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares ma
 		_, isLogged := slices.BinarySearch(logged, e.Address)
 		return isLogged && e.Priority > 0
 	}
+	// A log shows only the last attempt of a retried request.
 	if slices.ContainsFunc(result.Endpoints, isUsedStandby) && a.Deployment.RetriesOtherPriorities(a.ClusterName()) {
 		return shares, retriesReachStandby
 	}

@@ -27,7 +27,7 @@ type Watcher struct {
 	Names         []string               // the subscribed names; empty if they come from CDS
 	Subscriptions *subscription.List     // nil unless a server is watched
 	Until         []*assertion.Assertion // the watch is done when these hold for every assignment
-	MaxUpdates    int                    // the watch is done after this many updates; 0 for no limit
+	MaxUpdates    int                    // the watch is done after this many updates, including reverts; 0 for no limit
 	Replayed      bool                   // the events come from a recording, which does not say whether a reconnect followed
 	Preset        string                 // the value of --as
 	Transport     xds.Transport          // empty if it is not known
