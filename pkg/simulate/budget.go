@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// docs/reference/limits.md lists these limits.
+// docs/reference/inputs.md#size-limits gives the total.
 const (
 	// maxTableEntries take a few seconds to build.
 	maxTableEntries = 50_000_000

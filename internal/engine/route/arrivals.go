@@ -94,6 +94,9 @@ func ShareWithoutSubset(split *simulate.Split, r *eds.Resource, aggregate string
 }
 
 // arrivalsOf groups the reachable routes. Unknown requests are assumed to lack metadata only if a fallback would serve them.
+//
+// The first arrival is the one whose shares are shown. It is the requests without metadata if any may arrive, or else the default
+// route. Without a default route, it is the first route, unless the cluster has a fallback.
 func (all Selections) arrivalsOf(routes []Selection, hasFallback bool) Arrivals {
 	arriving := all.arriving(routes)
 	withMirrors := slices.Concat(arriving, all.mirrors())

@@ -37,6 +37,7 @@ type splitter struct {
 	abortsUncertain bool // see Node.AbortsUncertain
 }
 
+// individualHeadersGuard makes a repeated header match if any of its values does. Without it, the values are joined by commas.
 const individualHeadersGuard = "envoy.reloadable_features.match_headers_individually"
 
 // Runtime returns the runtime values that apply to routing: those of a bootstrap, which may be nil, and of the options.

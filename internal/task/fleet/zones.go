@@ -19,6 +19,7 @@ type zoneTraffic struct {
 	remote   []string // callers with no endpoint in their zone
 }
 
+// zoneOf leaves out the sub-zone, because traffic between the sub-zones of one zone does not cross zones.
 func zoneOf(l simulate.LocalityID) simulate.LocalityID {
 	l.SubZone = ""
 	return l

@@ -8,7 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// The limits of a plan. docs/reference/limits.md lists them.
+// The limits of a plan. docs/reference/inputs.md#size-limits lists them.
 const (
 	// maxRouteRows bounds the endpoints in the results of several routes, each of which lists those of its clusters.
 	maxRouteRows = 2_000_000

@@ -7,6 +7,7 @@ import (
 
 // Busy returns the model for equally fast hosts that each have many requests in flight. It returns nil if the load makes
 // no difference, which is the case unless least_request picks between different weights.
+// Each subset is computed by itself, although in Envoy the requests of all its subsets keep a host busy.
 func (m *Model) Busy() *Model {
 	policy := &m.in.Policy
 	if policy.EndpointPolicy() != LeastRequest || policy.LeastRequest.bias() == 0 {
