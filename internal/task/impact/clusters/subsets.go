@@ -114,7 +114,8 @@ func (u *update) labelledSubsets(r *eds.Resource) hostload.Subsets {
 	return hostload.LabelledSubsets(side.ClusterOf(r), hostsInService(r), u.after.EnvoyVersion)
 }
 
-// labelsShowAllSubsets reports whether labelledSubsets leaves out none that a request could select.
+// labelsShowAllSubsets reports whether labelledSubsets leaves out none that a request could select. It leaves out those of
+// single_host_per_subset and list_as_any, so the loss of one can pass if the routes are not compared.
 func (u *update) labelsShowAllSubsets() bool {
 	if !u.isApplied || !u.showsPolicy() || !u.Routed.Old.HasSubsets() {
 		return false
