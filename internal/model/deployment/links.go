@@ -77,6 +77,8 @@ type Links struct {
 	Suppliers map[Group][]Group
 	// HasServedListeners has the proxies whose listeners from a server are in the input.
 	HasServedListeners map[*eds.Bootstrap]bool
+	// HasRival has the proxies whose served clusters or listeners may as well be meant for another.
+	HasRival map[*eds.Bootstrap]bool
 	// Replaced has the messages that every environment which lists them replaces.
 	Replaced map[proto.Message]bool
 	// WithoutHosts has the clusters that get no assignment in an environment which routes to them.

@@ -54,14 +54,14 @@ func (x *index) group(all pairs, links *deployment.Links) {
 		}
 	}
 
-	clusters := x.unitsOf(clusterKind)
+	clusters, listeners := x.unitsOf(clusterKind), x.unitsOf(listenerKind)
 	for _, u := range clusters {
 		g.place(u.items, u.receivers)
 	}
 
 	hasServedListeners := map[*eds.Bootstrap]bool{}
 	withListeners := map[string]deployment.Group{} // by directory
-	for _, u := range x.unitsOf(listenerKind) {
+	for _, u := range listeners {
 		joined := g.place(u.items, u.receivers)
 		if _, isKnown := withListeners[u.items[0].at.directory]; !isKnown {
 			withListeners[u.items[0].at.directory] = joined
@@ -84,6 +84,7 @@ func (x *index) group(all pairs, links *deployment.Links) {
 		g.placeRoutes(r, withListeners)
 	}
 
+	links.HasRival = tiedReceivers(slices.Concat(clusters, listeners))
 	links.Suppliers = g.findSuppliers(clusters, grouping.Where(ofKind(x.items, listenerKind, routesKind), (*item).isServed))
 	links.Homes, links.HasServedListeners, links.HomesOfEmpty = g.homes, hasServedListeners, map[string]deployment.Group{}
 	for _, file := range x.empty {
@@ -134,6 +135,17 @@ func (x *index) unitsOf(k kind) []unit {
 	})
 	slices.SortStableFunc(units, func(a, b unit) int { return cmp.Or(b.near.compare(a.near), comparePreference(a.items[0], b.items[0])) })
 	return units
+}
+
+// tiedReceivers returns the bootstraps that are no nearer to some unit than another one is.
+func tiedReceivers(units []unit) map[*eds.Bootstrap]bool {
+	isTied := map[*eds.Bootstrap]bool{}
+	for _, u := range units {
+		for _, proxy := range u.receivers {
+			isTied[proxy.bootstrap] = isTied[proxy.bootstrap] || len(u.receivers) > 1
+		}
+	}
+	return isTied
 }
 
 // mayShareEnvironment is false for two items that are listed only in different environments.
