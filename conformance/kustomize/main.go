@@ -170,6 +170,10 @@ func rendered(output []byte) (contents, error) {
 
 	all := contents{}
 	for _, o := range k8s.Objects(docs...) {
+		if !o.Is("", "ConfigMap", "Secret") {
+			continue
+		}
+
 		texts := map[string]string{}
 		for _, section := range []string{"data", "stringData"} {
 			for _, f := range k8s.Fields(k8s.Child(o.Node, section)) {

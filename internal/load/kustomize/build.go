@@ -31,6 +31,8 @@ type Build struct {
 	HasGaps bool
 	// Problems has the same pointer for a problem that several builds share.
 	Problems []*Problem
+
+	names names
 }
 
 // Maps returns the ConfigMaps and Secrets of a build.
@@ -45,6 +47,7 @@ func (r *Reader) Build(k *Kustomization) *Build {
 	}
 
 	e := &evaluation{reader: r, Build: &Build{Kustomization: k}, byID: map[k8s.ID][]*Object{}, isDeleted: map[*Object]bool{}}
+	e.names.ever = map[objectName]bool{}
 	r.builds[k] = e.Build
 	e.run(k)
 	e.finish()
@@ -73,6 +76,7 @@ func (e *evaluation) run(k *Kustomization) {
 	e.reader.active[k] = true
 	defer delete(e.reader.active, k)
 	e.HasGaps = e.HasGaps || k.hasGaps
+	e.names.isPartial = e.names.isPartial || k.hasConfigurations
 	e.Problems = append(e.Problems, k.problems...)
 
 	for _, entry := range k.resources {
@@ -113,7 +117,7 @@ func (e *evaluation) include(entry Entry, asComponent bool) {
 func (e *evaluation) addBuild(inner *Build, at Place) {
 	inner.IsIncluded = true
 	e.Includes = append(e.Includes, inner)
-	if !e.spend(len(inner.Objects) + len(inner.Manifests) + len(inner.Removed) + len(inner.Problems)) {
+	if !e.spend(len(inner.Objects) + len(inner.names.current) + len(inner.names.ever) + len(inner.Manifests) + len(inner.Removed) + len(inner.Problems)) {
 		return
 	}
 
@@ -121,6 +125,7 @@ func (e *evaluation) addBuild(inner *Build, at Place) {
 	e.Removed = append(e.Removed, inner.Removed...)
 	e.Problems = append(e.Problems, inner.Problems...)
 	e.HasGaps = e.HasGaps || inner.HasGaps
+	e.names.addAll(inner.names)
 	for _, o := range inner.Objects {
 		e.add(o.clone(), at)
 	}
@@ -134,11 +139,17 @@ func (e *evaluation) addManifest(entry Entry) {
 		e.Problems = append(e.Problems, fileProblem(entry.Path, Unreadable, m.err))
 	}
 
+	sources := k8s.Objects(m.docs...)
+	if len(sources) == 0 { // a step before Kustomize may fill the file, as for Helm's post-renderer
+		e.names.isPartial = true
+	}
+
 	follow := e.reader.options.Follow
-	for _, source := range k8s.Objects(m.docs...) {
+	for _, source := range sources {
 		o := newObject(source.ID, Place{entry.Path, source.Span()})
 		o.Node, o.version = source.Node, versionIn(source.APIVersion)
 		o.addMetadata(k8s.Child(o.Node, "metadata"))
+		e.names.add(nameOf(o.ID, o.version))
 
 		switch pod := podSpec(o.Kind, o.Node); {
 		case !e.spend(1):

@@ -106,14 +106,14 @@ var keyTests = []struct {
 	{"merge", files{"top/": onBase + mergesA}, "m: a=top/a b=base/b"},
 	{"replace", files{"top/": onBase + "configMapGenerator: [{name: m, behavior: replace, files: [b=a]}]"}, "m: b=top/a"},
 	{"literal", files{"top/": onBase + "configmapgenerator: [{name: m, behavior: merge, literals: [a=1]}]"}, "m: a=top/kustomization.yaml:2 b=base/b"},
-	{"renamed", files{"top/": onBase + "namespace: n\nnamePrefix: p-\nnameSuffix: -s"}, "n/p-m-s: a=base/a b=base/b"},
-	{"earlier name", files{"mid/": onBase + "namespace: n\nnamePrefix: p-", "top/": "resources: [../mid]\n" + mergesA}, "n/p-m: a=top/a b=base/b"},
+	{"renamed", files{"top/": onBase + "namespace: ns\nnamePrefix: p-\nnameSuffix: -s"}, "ns/p-m-s: a=base/a b=base/b"},
+	{"earlier name", files{"mid/": onBase + "namespace: ns\nnamePrefix: p-", "top/": "resources: [../mid]\n" + mergesA}, "ns/p-m: a=top/a b=base/b"},
 	{"component after generator", files{"c/": component + mergesA, "top/": onBase + mergesA + "components: [../c]"}, "m: a=c/a b=base/b"},
 	{"patch after component", files{
 		"c/": component + mergesA, "top/": onBase + "components: [../c]\npatches: [{path: p.yaml}]", "top/p.yaml": mapHead + "data: {a: x}",
 	}, "m: a=top/p.yaml:4 b=base/b"},
-	{"inline patch", files{"top/": onBase + "patches:\n- patch: |\n    kind: ConfigMap\n    metadata: {name: m}\n    data:\n      a: x\n      b: null"},
-		"m: a=top/kustomization.yaml:7"},
+	{"inline patch", files{"top/": onBase + "patches:\n- patch: |\n    apiVersion: v1\n    kind: ConfigMap\n    metadata: {name: m}\n    data:\n      a: x\n      b: null"},
+		"m: a=top/kustomization.yaml:8"},
 	{"replaced data", files{"top/": onBase + "patchesStrategicMerge: [p.yaml]", "top/p.yaml": mapHead + "data: {$patch: replace, c: x}"}, "m: c=top/p.yaml:4"},
 	{"deleted", files{"top/": onBase + "patches: [{path: p.yaml}]", "top/p.yaml": mapHead + "$patch: delete"}, ""},
 	{"JSON patch", files{
@@ -140,8 +140,8 @@ var keyTests = []struct {
 	{"absent secret", files{"top/": "secretGenerator: [{name: s, files: [key], envs: [x.env]}]"}, "s: key=top/kustomization.yaml:1"},
 	{"link", files{"top/Kustomization": "resources: [shared]", "top/shared": "-> ../base"}, "m: a=base/a b=base/b"},
 	{"stringData", files{"top/": "resources: [s.yaml]", "top/s.yaml": "kind: Secret\nmetadata: {name: s}\nstringData: {a: x}\ndata: {a: eQ==}"}, "s: a=top/s.yaml:3"},
-	{"collection", files{"x/": onBase + "namespace: x", "y/": onBase + "namespace: y", "top/": "resources: [../x, ../y]"},
-		"x/m: a=base/a b=base/b y/m: a=base/a b=base/b"},
+	{"collection", files{"x/": onBase + "namespace: x", "y/": onBase + "namespace: z", "top/": "resources: [../x, ../y]"},
+		"x/m: a=base/a b=base/b z/m: a=base/a b=base/b"},
 }
 
 func TestKeys(t *testing.T) {
@@ -192,6 +192,55 @@ func TestProblems(t *testing.T) {
 			"../outside/": "", "../outside/token": "", ".git/config": "",
 		})
 		if got := p.problems("top"); !strings.HasPrefix(got, want) || strings.Contains(got, "\n") {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+// conformance/kustomize has the real Kustomize judge such cases, except for those with remote files or placeholders.
+func TestOnlyCertainRefusalsAreInvalid(t *testing.T) {
+	t.Parallel()
+	const (
+		own      = "resources: [d.yaml]\n"
+		misspelt = "replicas: [{name: envoj, count: 2}]\n"
+	)
+	patch := func(apiVersion, kind, metadata string) string {
+		return fmt.Sprintf("patches: [{patch: '{apiVersion: %s, kind: %s, metadata: {%s}}'}]", apiVersion, kind, metadata)
+	}
+
+	for text, want := range map[string]string{
+		"images: [{name: a, newTag: 1.40}]":   "newTag must be a string, but 1.40 is a number unless it is quoted",
+		"images: [{name: a, newTag: '1.40'}]": "",
+		"commonAnnotations: {a: on}":          `"a" in commonAnnotations must be a string, but on is a boolean unless it is quoted`,
+		"replicas: [{count: '2'}]":            "count must be a number, not a string",
+		"replicas:\n- count: ${COUNT}":        "",
+		"replicas: [{count: COUNT}]":          "",
+
+		own + misspelt: `the entry of replicas for "envoj" matches no Deployment or StatefulSet; did you mean "envoy"?`,
+		own + "namePrefix: a-\nreplicas: [{name: a-envoy}]":             "",
+		own + "replicas: [{name: '${NAME}'}]":                           "",
+		own + misspelt + "generators: ['{kind: ksops}']":                "",
+		"resources: [d.yaml, 'https://example.invalid/a']\n" + misspelt: "",
+		"resources: [d.yaml, empty.yaml]\n" + misspelt:                  "",
+		"resources: [d.yaml, template.yaml]\n" + misspelt:               "",
+
+		own + patch("v1", "Service", "name: front"):                       "",
+		own + patch("v1", "Service", "name: fronts"):                      `the patch of Service fronts matches no object; did you mean "front"?`,
+		own + patch("v1", "Deployment", "name: envoy"):                    "the patch of Deployment envoy has another apiVersion than that object",
+		own + patch("apps/v1", "Deployment", "name: envoy, namespace: a"): "the patch of Deployment a/envoy has another namespace than that object",
+	} {
+		p := evaluate(t, files{
+			"top/": text, "top/empty.yaml": "", "top/template.yaml": "{apiVersion: apps/v1, kind: Deployment, metadata: {name: '${NAME}'}}",
+			"top/d.yaml": "{apiVersion: apps/v1, kind: Deployment, metadata: {name: envoy}}\n---\n{apiVersion: v1, kind: Service, metadata: {name: front}}",
+		})
+
+		got := ""
+		for _, problem := range p.builds["top"].Problems {
+			if problem.Kind == kustomize.Invalid {
+				got += problem.Message
+			}
+		}
+		if got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}

@@ -25,8 +25,9 @@ type Edit struct {
 	// Variable is the name of an entry of vars, which is a replacement of $(NAME) wherever that stands.
 	Variable string
 
-	pairs     []document.Node // the labels or annotations that it adds, if they are known
-	mayRename bool            // the name in a strategic merge patch replaces that of its target
+	pairs         []document.Node // the labels or annotations that it adds, if they are known
+	mayRename     bool            // the name in a strategic merge patch replaces that of its target
+	mayChangeKind bool            // and likewise its kind
 }
 
 // Means says how an edit is written.

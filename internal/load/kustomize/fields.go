@@ -1,6 +1,7 @@
 package kustomize
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -8,7 +9,6 @@ import (
 
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
-	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // This file checks the fields of a kustomization. Kustomize's own types would link its OpenAPI schemas into every start of edsctl.
@@ -17,17 +17,24 @@ import (
 type form struct {
 	fields map[string]form
 	item   *form // set for a list
+	value  *form // set for a mapping with any keys
+	scalar scalarType
 }
+
+// scalarType is named as in a message.
+type scalarType string
+
+const (
+	textType    scalarType = "a string"
+	numberType  scalarType = "a number"
+	booleanType scalarType = "a boolean"
+)
 
 func listOf(item form) form { return form{item: &item} }
 
-// mappingOf returns the form of a mapping with some fields that may have any value.
+// mappingOf returns the form of a mapping with some fields that are strings.
 func mappingOf(names string) form {
-	f := form{fields: map[string]form{}}
-	for name := range strings.FieldsSeq(names) {
-		f.fields[name] = form{}
-	}
-	return f
+	return form{fields: map[string]form{}}.with(names, form{scalar: textType})
 }
 
 // with returns the form of a mapping with further fields.
@@ -42,33 +49,36 @@ func (f form) with(names string, value form) form {
 // kustomizationForm has the fields of Kustomize 5.8.
 var kustomizationForm = sync.OnceValue(func() form {
 	const id = "group version kind name namespace "
-	texts := listOf(form{})
+	anything, text, number, boolean := form{}, form{scalar: textType}, form{scalar: numberType}, form{scalar: booleanType}
+	texts, pairs := listOf(text), form{value: &text}
 	selector := mappingOf(id + "labelSelector annotationSelector")
 
-	options := mappingOf("labels annotations disableNameSuffixHash immutable")
+	options := mappingOf("").with("labels annotations", pairs).with("disableNameSuffixHash immutable", boolean)
 	generator := mappingOf("name namespace behavior env").with("literals files envs", texts).with("options", options)
-	patch := mappingOf("path patch").with("target", selector).with("options", mappingOf("allowNameChange allowKindChange"))
-	label := mappingOf("pairs includeSelectors includeTemplates includeVolumeClaimTemplates fields")
+	patch := mappingOf("path patch").with("target", selector).with("options", mappingOf("").with("allowNameChange allowKindChange", boolean))
+	label := mappingOf("").with("pairs", pairs).with("includeSelectors includeTemplates includeVolumeClaimTemplates", boolean).with("fields", anything)
 
-	fieldOptions := mappingOf("delimiter index encoding create")
+	fieldOptions := mappingOf("delimiter encoding").with("index", number).with("create", boolean)
 	source := mappingOf(id+"fieldPath").with("options", fieldOptions)
-	target := mappingOf("fieldPaths").with("select", selector).with("reject", listOf(selector)).with("options", fieldOptions)
+	target := mappingOf("").with("fieldPaths", texts).with("select", selector).with("reject", listOf(selector)).with("options", fieldOptions)
 	replacement := mappingOf("path sourceValue").with("source", source).with("targets", listOf(target))
 
 	// The settings of charts change with most releases, and are not evaluated.
-	return mappingOf("apiVersion kind namespace namePrefix nameSuffix commonLabels commonAnnotations openapi sortOptions helmGlobals").
-		with("resources bases components crds configurations generators transformers validators buildMetadata", texts).
-		with("patchesStrategicMerge helmCharts helmChartInflationGenerator", texts).
-		with("metadata", mappingOf("name namespace labels annotations")).
+	return mappingOf("apiVersion kind namespace namePrefix nameSuffix").
+		with("commonLabels commonAnnotations", pairs).
+		with("openapi sortOptions helmGlobals", anything).
+		with("resources bases components crds configurations generators transformers validators buildMetadata patchesStrategicMerge", texts).
+		with("helmCharts helmChartInflationGenerator", listOf(anything)).
+		with("metadata", mappingOf("name namespace").with("labels annotations", pairs)).
 		with("generatorOptions", options).
 		with("configMapGenerator", listOf(generator)).
-		with("secretGenerator", listOf(generator.with("type", form{}))).
+		with("secretGenerator", listOf(generator.with("type", text))).
 		with("patches patchesJson6902", listOf(patch)).
 		with("labels", listOf(label)).
 		with("images imageTags", listOf(mappingOf("name newName newTag tagSuffix digest"))).
-		with("replicas", listOf(mappingOf("name count"))).
+		with("replicas", listOf(mappingOf("name").with("count", number))).
 		with("replacements", listOf(replacement)).
-		with("vars", listOf(mappingOf("name objref fieldref")))
+		with("vars", listOf(mappingOf("name").with("objref fieldref", anything)))
 })
 
 // checkFields returns the first reason for which Kustomize cannot decode a kustomization.
@@ -87,6 +97,61 @@ func (p *parser) check(n document.Node, want form, what string) *Problem {
 		return p.checkList(n, *want.item, what)
 	case want.fields != nil:
 		return p.checkMapping(n, want, what)
+	case isPlaceholder(n):
+	case want.value != nil:
+		return p.checkPairs(n, *want.value, what)
+	case want.scalar != "":
+		return p.checkScalar(n, want.scalar, what)
+	}
+	return nil
+}
+
+// isPlaceholder reports whether a value is one such as ${NAME} in a template, and so may get any type.
+func isPlaceholder(n document.Node) bool {
+	return n.Kind() == document.Scalar && n.Style() == document.Plain && strings.ContainsAny(n.Text(), placeholderSigns)
+}
+
+// placeholderSigns has a character of each common kind of placeholder.
+const placeholderSigns = "${<%"
+
+func (p *parser) checkScalar(n document.Node, want scalarType, what string) *Problem {
+	if n.Kind() != document.Scalar {
+		return problemAt(p.placeOf(n), Invalid, "%s must be %s", what, want)
+	}
+
+	switch got := typeOf(n); {
+	case got == want:
+		return nil
+	case want == textType:
+		return problemAt(p.placeOf(n), Invalid, "%s must be a string, but %s is %s unless it is quoted", what, n.Text(), got)
+	case got == textType && n.Style() == document.Plain: // a script may replace the word
+		p.report(n, Doubtful, "%s must be %s when Kustomize runs", what, want)
+		return nil
+	default:
+		return problemAt(p.placeOf(n), Invalid, "%s must be %s, not %s", what, want, got)
+	}
+}
+
+func typeOf(scalar document.Node) scalarType {
+	switch k8s.Value(scalar).(type) {
+	case string:
+		return textType
+	case bool:
+		return booleanType
+	}
+	return numberType
+}
+
+func (p *parser) checkPairs(n document.Node, value form, what string) *Problem {
+	if n.Kind() != document.Mapping {
+		return problemAt(p.placeOf(n), Invalid, "%s must be a mapping", what)
+	}
+
+	for _, f := range k8s.Fields(n) {
+		key := f.Key.Text()
+		if problem := p.check(k8s.Child(n, key), value, fmt.Sprintf("%q in %s", key, what)); problem != nil {
+			return problem
+		}
 	}
 	return nil
 }
@@ -120,7 +185,7 @@ func (p *parser) checkMapping(n document.Node, want form, what string) *Problem 
 		switch {
 		case f.Key.Target().Kind() != document.Scalar: // {{ name }} in a template
 		case i < 0:
-			return unknownField(p.placeOf(f.Key), written, names, what)
+			return problemAt(p.placeOf(f.Key), Invalid, "%s has no field %q%s", what, written, suggestion(written, names))
 		case field(n, written) == f.Value: // Kustomize never sees the earlier values of a repeated field
 			if problem := p.check(f.Value, want.fields[names[i]], names[i]); problem != nil {
 				return problem
@@ -128,13 +193,6 @@ func (p *parser) checkMapping(n document.Node, want form, what string) *Problem 
 		}
 	}
 	return nil
-}
-
-func unknownField(at Place, written string, known []string, what string) *Problem {
-	if meant, isNear := diag.Nearest(written, known); isNear {
-		return problemAt(at, Invalid, "%s has no field %q; did you mean %q?", what, written, meant)
-	}
-	return problemAt(at, Invalid, "%s has no field %q", what, written)
 }
 
 // doubtRepeatedFields reports the fields that a mapping has twice. Kustomize accepts that, but the loss of one is rarely meant.

@@ -177,6 +177,7 @@ func (e *evaluation) generate(g generator) {
 		o.version, o.IsPartial = "v1", g.behavior == "merge"
 		e.setKeys(o, g.keys)
 		e.add(o, g.at)
+		e.names.add(nameOf(o.ID, o.version))
 		found = []*Object{o}
 	}
 

@@ -33,6 +33,7 @@ type Kustomization struct {
 	resources, components []Entry
 	generators            []generator
 	hasGaps               bool // some of its objects cannot be known
+	hasConfigurations     bool // they change the kinds and fields to which its edits apply
 	hasOuterFile          bool // it lists a file outside its directory
 	problems              []*Problem
 }
@@ -107,6 +108,7 @@ func (p *parser) parse() {
 	p.k.Namespace = field(root, "namespace").Text()
 	p.k.resources = p.listResources(items(root, "resources", "bases"))
 	p.k.components = p.listResources(items(root, "components"))
+	p.k.hasConfigurations = len(items(root, "configurations")) > 0
 	p.readGenerators(root)
 	p.readCharts(root)
 	p.readEdits(root)

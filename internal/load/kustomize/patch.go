@@ -9,8 +9,20 @@ import (
 	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
+// The messages for a patch that finds no object, as formats for its ID.
+const (
+	noObject        = "the patch of %s matches no object"
+	otherAPIVersion = "the patch of %s has another apiVersion than that object"
+)
+
 // apply makes an edit, or records it on the objects that it may change.
 func (e *evaluation) apply(edit *Edit) {
+	if why := e.whyUnmatched(edit); why != "" {
+		e.report(edit.Place, e.refusal(), "%s", why)
+		return
+	}
+
+	e.followNames(edit)
 	for _, o := range e.targetsOf(edit) {
 		if !e.spend(1) {
 			return
@@ -68,7 +80,7 @@ func (e *evaluation) targetsOf(edit *Edit) []*Object {
 	found := e.find(id)
 	switch {
 	case len(found) == 1 && !edit.Target.hasVersionOf(found[0]):
-		e.report(edit.Place, Conflict, "the patch of %s has another apiVersion than that object", id)
+		e.report(edit.Place, Conflict, otherAPIVersion, id)
 		return nil
 	case len(found) == 1 || !holdsKeys(id):
 	case len(found) > 1:
@@ -80,7 +92,7 @@ func (e *evaluation) targetsOf(edit *Edit) []*Object {
 		e.add(o, edit.Place)
 		return []*Object{o}
 	default:
-		e.report(edit.Place, Conflict, "the patch of %s matches no object", id)
+		e.report(edit.Place, Conflict, noObject, id)
 	}
 	return found
 }

@@ -119,6 +119,7 @@ func (p *parser) readPatch(entry, text, path document.Node) {
 	file, docs := p.documentsOf(entry, text, path, Patch)
 	target := field(entry, "target")
 	mayRename := k8s.Value(field(field(entry, "options"), "allowNameChange")) == true
+	mayChangeKind := k8s.Value(field(field(entry, "options"), "allowKindChange")) == true
 
 	for _, doc := range docs {
 		at := Place{file, doc.Root.Span()}
@@ -126,7 +127,7 @@ func (p *parser) readPatch(entry, text, path document.Node) {
 		case doc.Root.Kind() == document.Sequence:
 			p.addEdit(&Edit{Place: at, Means: JSONPatch, Target: selectorOf(target), Node: doc.Root})
 		case doc.Root.Kind() == document.Mapping && target.IsValid():
-			p.addEdit(&Edit{Place: at, Means: MergePatch, Target: selectorOf(target), Node: doc.Root, mayRename: mayRename})
+			p.addEdit(&Edit{Place: at, Means: MergePatch, Target: selectorOf(target), Node: doc.Root, mayRename: mayRename, mayChangeKind: mayChangeKind})
 		default:
 			for _, o := range k8s.Objects(doc) {
 				p.addEdit(&Edit{Place: at, Means: MergePatch, Target: Selector{ID: o.ID, isExact: true, version: wholePattern(versionIn(o.APIVersion))}, Node: o.Node})
