@@ -36,6 +36,21 @@ func (l *subjectLoader) rejectionsAround(inv *workspace.Inventory) func(*eds.Res
 	return inv.NeighbourRejections(l.name, l.shared.AsDocumented)
 }
 
+// brokenBuildError returns an error if Kustomize refuses a build, so that no proxy gets what the limits would check.
+func (l *subjectLoader) brokenBuildError(inv *workspace.Inventory) error {
+	if !l.hasLimits() {
+		return nil
+	}
+
+	for _, f := range inv.BuildFaults() {
+		if f.IsInvalid() && f.IsDeployed && !f.IsUncertain {
+			err := exit.Usagef("the limits cannot be checked because of %s: %s [%s]", obstacle.Place(&f.Finding), f.Message, f.Rule)
+			return hint.With(err, "correct that error, or name the directory of another overlay")
+		}
+	}
+	return nil
+}
+
 // missedByClusters returns an error if the limits would miss traffic when they check only some assignments.
 func (l *subjectLoader) missedByClusters(inv *workspace.Inventory, simulated []workspace.Assignment) error {
 	if !l.hasLimits() {

@@ -90,6 +90,7 @@ func (l *subjectLoader) loadSubjects(paths []string) ([]scenario.Subject, []work
 
 func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
 	l.outage = cmp.Or(l.outage, l.findOutage(inv))
+	l.unsimulated = cmp.Or(l.unsimulated, l.brokenBuildError(inv))
 	if l.UsesRoutes() {
 		return l.routeSubjects(inv)
 	}
