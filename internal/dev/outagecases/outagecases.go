@@ -42,8 +42,6 @@ func (u use) after(c change) Case {
 	isInPanic := c.second == draining && !c.hasNoPanic
 	switch {
 	case c.second == healthy:
-	case u.hasEmptyCluster && isInPanic: // validate does not count on draining hosts to stand in for the empty member
-		one.Objectors = []string{"validate", "why", "diff", "edit"}
 	case u.isNeeded && isInPanic:
 		one.Objectors = []string{"why", "diff", "edit"}
 	case u.isNeeded:

@@ -1,11 +1,17 @@
 package outage
 
 import (
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // StrandedAggregate returns an aggregate cluster that may get requests, and in which no other member serves in place of a cluster.
@@ -38,7 +44,7 @@ func (c Cluster) isCoveredIn(routing deployment.Routing) bool {
 func (c Cluster) coveredAggregates(proxy *deployment.Deployment) map[string]bool {
 	names := map[string]bool{}
 	for _, aggregate := range proxy.AggregatesOver(c.Hosts.ClusterName()) {
-		if c.hasStandIn(proxy, aggregate) {
+		if c.hasStandIn(proxy, aggregate) || c.leavesAllToDrainingHosts(proxy, aggregate) {
 			names[aggregate.Message.GetName()] = true
 		}
 	}
@@ -62,6 +68,23 @@ func (c Cluster) hasStandIn(proxy *deployment.Deployment, aggregate *eds.Cluster
 		}
 	}
 	return false
+}
+
+// leavesAllToDrainingHosts reports whether the cluster has no hosts, and Envoy in panic sends the requests of an aggregate cluster
+// to the draining hosts of other members. Those still answer, but are no stand-in, because they will soon stop.
+func (c Cluster) leavesAllToDrainingHosts(proxy *deployment.Deployment, aggregate *eds.Cluster) bool {
+	whole := proxy.Assignment(aggregate.Message.GetName())
+	isEmpty := proxy.HasHostsOf(c.Hosts) && hasNoHosts(c.Hosts)
+	if whole == nil || !isEmpty || slices.Contains(c.Clients, diag.GRPC) {
+		return false
+	}
+
+	result, err := simulate.FromResource(whole, diag.Envoy, &simulate.Options{Clusters: proxy, AssumeAccepted: true, SmallTables: true})
+	return err == nil && LossOf(result).Draining > 1-negligible
+}
+
+func hasNoHosts(r *eds.Resource) bool {
+	return !slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return len(g.GetLbEndpoints()) > 0 })
 }
 
 // failsOver reports whether the fault makes an aggregate cluster pass requests on to its next member.
