@@ -8,6 +8,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/internal/model/grpclib"
@@ -19,14 +20,17 @@ import (
 // maxAggregateDepth is the nesting at which gRPC gives up (gRFC A37).
 const maxAggregateDepth = 16
 
-// fromAggregate simulates requests that are sent straight to an aggregate cluster.
-func fromAggregate(r *eds.Resource, client diag.Client, o *Options) (*Result, error) {
+// fromAggregate simulates requests that are sent straight to an aggregate cluster. Only the Share and MetadataMatch of each
+// subset are used.
+func fromAggregate(r *eds.Resource, client diag.Client, o *Options, subsets []Target) (*Result, error) {
 	name := clusterOf(r).GetName()
 	c := newComposite(&Split{Name: name, File: r.File, Line: r.Span(nil).Start.Line}, client, o, r)
 	c.clusters[name] = &upstream{name: name, resource: r}
 	typeName, _ := describeCluster(clusterOf(r), r.Source)
 	c.result.Cluster, c.result.APIVersion = &Cluster{Name: name, Type: typeName}, string(r.APIVersion)
-	return c.simulate([]Target{{Cluster: name, Share: 1, direct: true}})
+	return c.simulate(grouping.Map(subsets, func(t Target) Target {
+		return Target{Cluster: name, Share: t.Share, MetadataMatch: t.MetadataMatch, direct: true}
+	}))
 }
 
 // addMembers looks up the members of an aggregate cluster. Only gRPC descends into nested aggregates.

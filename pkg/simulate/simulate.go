@@ -23,7 +23,7 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 	}
 	return forLibraries(client, o, func(o *Options) (*Result, error) {
 		if r.IsAggregate() {
-			return fromAggregate(r, client, o)
+			return fromAggregate(r, client, o, []Target{{Share: 1}})
 		}
 		return (&run{o: o, client: client}).simulate(r)
 	})

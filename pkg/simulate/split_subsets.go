@@ -11,6 +11,10 @@ import (
 
 // fromSubsets simulates a split with SubsetsOf.
 func fromSubsets(split *Split, client diag.Client, o *Options) (*Result, error) {
+	if split.SubsetsOf.IsAggregate() {
+		return fromAggregate(split.SubsetsOf, client, o, split.Targets)
+	}
+
 	u := &upstream{resource: split.SubsetsOf, changes: o.Changes} // without a name, so that no row of the result has one
 	for _, t := range split.Targets {
 		u.arrivals = append(u.arrivals, &arrival{Target: Target{Share: t.Share, MetadataMatch: t.MetadataMatch}})

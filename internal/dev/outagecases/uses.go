@@ -16,6 +16,7 @@ type use struct {
 	tcpProxy        string // the settings of one, in place of routes
 	members         string // of the aggregate cluster any
 	hasSubsets      bool   // web has one for each region, and a host in the west
+	hasNoFallback   bool   // for requests that select no subset
 	hasEmptyCluster bool   // which is named empty
 	hasNoPanic      bool   // in web
 }
@@ -59,6 +60,8 @@ func uses() []use {
 		{name: "standby member", routes: to("any"), members: "other, web"},
 		{name: "subset of the first member", routes: subset("any", "east"), members: "web, other", hasSubsets: true, isNeeded: true},
 		{name: "subset of a standby member", routes: subset("any", "east"), members: "other, web", hasSubsets: true},
+		{name: "subset of a member without fallback", routes: subset("any", "east"), members: "web, other", hasSubsets: true, hasNoFallback: true, isNeeded: true},
+		{name: "another subset of a member without fallback", routes: subset("any", "west"), members: "web, other", hasSubsets: true, hasNoFallback: true},
 	}
 }
 
@@ -67,7 +70,10 @@ func (u use) bootstrap() string {
 		return fmt.Sprintf("  - {name: %[1]s, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./%[1]s.yaml}}}%[2]s}\n", name, settings)
 	}
 	settings := ""
-	if u.hasSubsets {
+	switch {
+	case u.hasNoFallback:
+		settings += ", lb_subset_config: {subset_selectors: [{keys: [side]}]}"
+	case u.hasSubsets:
 		settings += ", lb_subset_config: {fallback_policy: ANY_ENDPOINT, subset_selectors: [{keys: [side], fallback_policy: NO_FALLBACK}]}"
 	}
 	if u.hasNoPanic {

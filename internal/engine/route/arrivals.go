@@ -42,7 +42,7 @@ func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arriva
 	}
 
 	routes := withoutShadowed(all.Routes)
-	hasFallback := !lacksFallback(r)
+	hasFallback := !r.IsAggregate() && !lacksFallback(r) // see selectionsFor
 	arrivals := all.arrivalsOf(routes, hasFallback)
 	arrivals.HaveRoutes = len(routes) > 0
 
@@ -135,12 +135,24 @@ func selectionsFor(r *eds.Resource, client diag.Client, o *simulate.Options) Sel
 	if client != diag.Envoy || o == nil || o.MetadataMatch != nil {
 		return Selections{}
 	}
-	if !r.HasSubsets() || r.IsAggregate() || !r.Shows().Has(eds.ShowsPolicy) {
-		return Selections{}
-	}
 
 	d, _ := o.Clusters.(*deployment.Deployment)
-	return SelectedIn(d, r, o)
+	if r.IsAggregate() && hasMemberWithoutFallback(d, r) || showsSubsets(r) {
+		return SelectedIn(d, r, o)
+	}
+	return Selections{}
+}
+
+func showsSubsets(r *eds.Resource) bool {
+	return r.HasSubsets() && !r.IsAggregate() && r.Shows().Has(eds.ShowsPolicy)
+}
+
+// hasMemberWithoutFallback reports whether requests to an aggregate cluster may fail only because they lack metadata. d may be nil.
+func hasMemberWithoutFallback(d *deployment.Deployment, aggregate *eds.Resource) bool {
+	return slices.ContainsFunc(policy.AggregateMembers(aggregate.Cluster.Message), func(name string) bool {
+		member := d.Assignment(name)
+		return showsSubsets(member) && lacksFallback(member)
+	})
 }
 
 // defaultRoute returns the route that matches every request of the first virtual host, or else the first route if all are alike.

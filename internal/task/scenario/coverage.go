@@ -25,7 +25,7 @@ func (p *Plan) withExemptions(subjects []Subject) []Subject {
 		d, _ := s.Options.Clusters.(*deployment.Deployment)
 		c := outage.Cluster{Proxy: d, Hosts: s.Resource, Fault: outage.FaultOf(s.Resource), Clients: []diag.Client{s.Client}, IsJudged: isSimulated}
 
-		// The result of an aggregate cluster is for requests without metadata, so it does not show an empty subset.
+		// The result of an aggregate cluster may be for requests without metadata, and then does not show an empty subset.
 		isAsWritten := p.Failures == "" && !HasWhatIfs(s.Options)
 		hasDrops := len(s.Resource.Assignment.GetPolicy().GetDropOverloads()) > 0 // which an aggregate does not apply
 		if isAsWritten && !hasDrops && s.Arrivals.HaveRoutes && outage.MayHaveHostInService(s.Resource.Assignment) {
