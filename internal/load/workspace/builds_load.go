@@ -68,7 +68,7 @@ func (g *keyGroup) load(ctx context.Context) *loadedGroup {
 		}
 	}
 	for _, f := range files {
-		f.group = g
+		f.group, f.isServedToBuild = g, !g.IsDeployed
 		f.Manifests = followedTexts(f.File, func(text eds.FollowedFile) bool { return l.isInline[text.Name] })
 	}
 

@@ -72,7 +72,7 @@ type File struct {
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
 	unparsed bool
-	// isServedToBuild is set if some of its assignments may have their clusters in a Kustomize build.
+	// isServedToBuild is set if some of its assignments may have their clusters in another Kustomize build.
 	isServedToBuild bool
 	// isBlank is set if the file has only white space and comments.
 	isBlank bool

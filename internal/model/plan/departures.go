@@ -137,14 +137,30 @@ func (past *history) newPlaces() places {
 }
 
 // leavesItsOwn reports whether a moved item has lost all the words that set its path apart from those of its namesakes, although
-// other files keep one of them. That is so if prod/eds.yaml becomes attic/eds.yaml, beside staging/eds.yaml and prod/cds.yaml.
+// other files keep one of them. That is so if prod/eds.yaml becomes attic/eds.yaml, beside staging/eds.yaml and prod/cds.yaml. The
+// words that its users gain count too, as when shared/ is divided into prod/ and staging/, and prod's routes go to attic/.
 func (p places) leavesItsOwn(old, successor *item) bool {
 	name := identity{old.kind, old.name}
 	rivals := grouping.Where(p.now[name], func(i *item) bool { return i != successor && !i.at.IsExcluded })
-	own := ownWords(old, slices.Concat(rivals, p.was[name]))
-
 	remains := func(word string) bool { return p.presentWords[word] }
-	return len(rivals) > 0 && !slices.ContainsFunc(own, successor.hasWord) && slices.ContainsFunc(own, remains)
+	lacks := func(words []string) bool {
+		return !slices.ContainsFunc(words, successor.hasWord) && slices.ContainsFunc(words, remains)
+	}
+	return len(rivals) > 0 && (lacks(ownWords(old, slices.Concat(rivals, p.was[name]))) || lacks(p.gainedByUsers(old)))
+}
+
+// gainedByUsers returns the words that newly set the users of an earlier item apart from their namesakes.
+func (p places) gainedByUsers(old *item) (words []string) {
+	for _, user := range grouping.Distinct(p.linkedWith[old]) {
+		name, moved := identity{user.kind, user.name}, p.successors[user]
+		if moved == nil || user.kind >= old.kind {
+			continue
+		}
+		if isNewFile := !slices.ContainsFunc(p.was[name], func(i *item) bool { return i.at.Path == moved.at.Path }); isNewFile {
+			words = append(words, slices.DeleteFunc(ownWords(moved, p.now[name]), user.hasWord)...)
+		}
+	}
+	return words
 }
 
 // joinsOneUser reports whether an item that namesakes shared has gained a word that sets one of them apart. That is so if

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
@@ -213,6 +215,10 @@ func (c *buildPairs) pairs() (pairs []proxyPair) {
 		}
 		return p.Dir
 	}
+	ownSteps := map[*workspace.BuiltProxy]string{}
+	for _, s := range c.sides {
+		maps.Copy(ownSteps, ownStepsOf(s.Built))
+	}
 	stages := []func(side.Side, *workspace.BuiltProxy) any{
 		func(s side.Side, p *workspace.BuiltProxy) any { return [2]string{place(s, p), p.Object} },
 		func(s side.Side, p *workspace.BuiltProxy) any { return [2]any{place(s, p), p.Identity()} },
@@ -222,6 +228,7 @@ func (c *buildPairs) pairs() (pairs []proxyPair) {
 		func(_ side.Side, p *workspace.BuiltProxy) any { return p.Object },
 		func(_ side.Side, p *workspace.BuiltProxy) any { return [2]any{p.Digest(), filepath.Base(p.Dir)} },
 		func(_ side.Side, p *workspace.BuiltProxy) any { return p.Digest() },
+		func(_ side.Side, p *workspace.BuiltProxy) any { return [2]string{p.Object, ownSteps[p]} },
 	}
 
 	pairs = slices.Concat(c.declared, c.pairsAtOldPlaces())
@@ -256,6 +263,25 @@ func (c *buildPairs) pairs() (pairs []proxyPair) {
 	return slices.DeleteFunc(pairs, func(p proxyPair) bool {
 		return (p.old == nil || !p.old.IsSelected) && (p.new == nil || !p.new.IsSelected)
 	})
+}
+
+// ownStepsOf returns the directories in the path of each proxy that are not in those of all, such as prod in sites/prod/proxy.
+func ownStepsOf(proxies []*workspace.BuiltProxy) map[*workspace.BuiltProxy]string {
+	proxies = grouping.Where(proxies, func(p *workspace.BuiltProxy) bool { return !p.IsIncluded })
+	stepsOf := func(p *workspace.BuiltProxy) []string { return strings.Split(filepath.ToSlash(p.Dir), "/") }
+
+	counts := map[string]int{}
+	for _, p := range proxies {
+		for _, step := range grouping.Distinct(stepsOf(p)) {
+			counts[step]++
+		}
+	}
+
+	own := map[*workspace.BuiltProxy]string{}
+	for _, p := range proxies {
+		own[p] = path.Join(grouping.Where(stepsOf(p), func(step string) bool { return counts[step] < len(proxies) })...)
+	}
+	return own
 }
 
 // pairsAtOldPlaces is pairAtOldPaths for builds. It pairs one that an environment no longer lists with what is still in its place.

@@ -15,7 +15,7 @@ import (
 
 // This file advises a project with a shared base to declare its environments. It decides nothing.
 
-// overlayNotes prints the declaration if something is missing or removed, and the only bootstrap lies apart from other configuration.
+// overlayNotes prints the declaration if something is missing or removed, and the project seems to have a shared base.
 func overlayNotes(report *result.Report, now side.Side) diag.Notes {
 	isLoss := func(r result.Reason) bool {
 		return r.IsFailure() && (r.Kind == result.ReasonMissingFile || r.Kind == result.ReasonRemoved)
@@ -25,20 +25,26 @@ func overlayNotes(report *result.Report, now side.Side) diag.Notes {
 		return nil
 	}
 
-	var bootstraps, others []string
-	for _, f := range grouping.Where(now.Files, (*workspace.File).IsConfiguration) {
-		if name := now.Workspace.InSettings(f.Name); len(f.Bootstraps()) > 0 {
-			bootstraps = append(bootstraps, name)
-		} else if name != "" {
-			others = append(others, name)
-		}
+	namesOf := func(test func(*workspace.File) bool) []string {
+		names := grouping.Map(grouping.Where(now.Files, test), func(f *workspace.File) string { return now.Workspace.InSettings(f.Name) })
+		return grouping.Where(grouping.Distinct(names), func(name string) bool { return name != "" })
 	}
-	if len(grouping.Distinct(bootstraps)) != 1 || path.Dir(bootstraps[0]) == "." {
+	entries := namesOf(func(f *workspace.File) bool { return len(f.Bootstraps()) > 0 })
+	if len(entries) == 0 {
+		entries = namesOf(func(f *workspace.File) bool { return len(f.Listeners()) > 0 })
+	}
+	if len(entries) != 1 || path.Dir(entries[0]) == "." {
 		return nil
 	}
 
-	base, paths := path.Dir(bootstraps[0]), map[string][]string{}
-	for _, overlay := range overlaysAmong(slices.DeleteFunc(grouping.Distinct(others), func(name string) bool { return strings.HasPrefix(name, base+"/") })) {
+	base := path.Dir(entries[0])
+	overlays := overlaysAmong(slices.DeleteFunc(namesOf((*workspace.File).IsConfiguration), func(name string) bool { return strings.HasPrefix(name, base+"/") }))
+	if builds := grouping.Where(now.Built, func(p *workspace.BuiltProxy) bool { return !p.IsIncluded }); len(builds) > 0 {
+		overlays = grouping.Map(builds, func(p *workspace.BuiltProxy) string { return now.Workspace.InSettings(p.Dir) })
+	}
+
+	paths := map[string][]string{}
+	for _, overlay := range grouping.Where(overlays, func(dir string) bool { return dir != base }) {
 		paths[strings.ReplaceAll(overlay, "/", "-")] = []string{base, overlay}
 	}
 	if len(paths) == 0 {

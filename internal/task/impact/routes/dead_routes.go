@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/outage"
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/measure"
@@ -59,7 +60,7 @@ func (c *Comparer) ReviewDeadRoutes() error {
 			"the cluster can serve this traffic before clients send it")
 	}
 
-	unseen := slices.DeleteFunc(slices.Clone(c.addedTargets), func(t newTarget) bool { return !t.namesUnseenCluster() || isReported(t) })
+	unseen := slices.DeleteFunc(slices.Clone(c.addedTargets), func(t newTarget) bool { return !c.namesUnseenCluster(t) || isReported(t) })
 	for _, group := range grouping.By(unseen, func(t newTarget) string { return t.Cluster }) {
 		t := group[0]
 		message := fmt.Sprintf("in %s, new requests go to cluster %s, which is not in the input", result.TheSubject, t.Cluster)
@@ -69,12 +70,29 @@ func (c *Comparer) ReviewDeadRoutes() error {
 }
 
 // namesUnseenCluster reports whether the input has only some of a proxy's clusters, and nothing shows that this one exists.
-func (t newTarget) namesUnseenCluster() bool {
-	p := t.proxies
-	if p.Old == nil || t.Cluster == "" || blackHole().MatchString(t.Cluster) {
+func (c *Comparer) namesUnseenCluster(t newTarget) bool {
+	now := t.proxies.New
+	if t.Cluster == "" || blackHole().MatchString(t.Cluster) || now.Assignment(t.Cluster) != nil || now.Lacks(t.Cluster) {
 		return false
 	}
-	return p.New.Assignment(t.Cluster) == nil && !p.New.Lacks(t.Cluster) && len(p.Old.Senders(t.Cluster)) == 0
+
+	former := c.formerProxies(t)
+	return len(former) > 0 && !slices.ContainsFunc(former, func(was *side.Proxy) bool { return len(was.Senders(t.Cluster)) > 0 })
+}
+
+// formerProxies returns the old version of a target's proxy. Served routes without one may replace those of the same name.
+func (c *Comparer) formerProxies(t newTarget) []*side.Proxy {
+	if t.proxies.Old != nil {
+		return []*side.Proxy{t.proxies.Old}
+	}
+	if t.proxies.New.Bootstrap != nil {
+		return nil
+	}
+
+	name := t.route.Flow.Chain().ListenerName()
+	return grouping.Where(c.Old.AllProxies, func(was *side.Proxy) bool {
+		return slices.ContainsFunc(was.Chains(), func(chain *deployment.Chain) bool { return chain.ListenerName() == name })
+	})
 }
 
 // newLoss returns what a target loses, unless that is meant, uncertain, or reported for its cluster.
