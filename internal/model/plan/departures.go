@@ -149,14 +149,11 @@ func (p places) leavesItsOwn(old, successor *item) bool {
 	return len(rivals) > 0 && (lacks(ownWords(old, slices.Concat(rivals, p.was[name]))) || lacks(p.gainedByUsers(old)))
 }
 
-// gainedByUsers returns the words that newly set the users of an earlier item apart from their namesakes.
+// gainedByUsers returns the words that set apart the successors of an item's users, where one user has become several.
 func (p places) gainedByUsers(old *item) (words []string) {
 	for _, user := range grouping.Distinct(p.linkedWith[old]) {
 		name, moved := identity{user.kind, user.name}, p.successors[user]
-		if moved == nil || user.kind >= old.kind {
-			continue
-		}
-		if isNewFile := !slices.ContainsFunc(p.was[name], func(i *item) bool { return i.at.Path == moved.at.Path }); isNewFile {
+		if isDivided := len(p.was[name]) == 1 && len(p.now[name]) > 1; isDivided && moved != nil && user.kind < old.kind {
 			words = append(words, slices.DeleteFunc(ownWords(moved, p.now[name]), user.hasWord)...)
 		}
 	}
