@@ -161,9 +161,11 @@ func TestSurroundingsChangeNoAnswer(t *testing.T) {
 				if rejectsListener && c.name == "longer timeout inline" { // the edited listener does not load in either version
 					want = "review"
 				}
-				lacksValue := strings.Contains(name, "substituted") || strings.Contains(name, "removed extension")
-				doubtsStep := c.name == "canary" && lacksValue && got == "review" // the unread part may send more requests to its hosts
-				if got != want && !editsTemplate && !doubtsStep {
+				isUndecodable := strings.Contains(name, "substituted") || strings.Contains(name, "removed extension")
+				if isUndecodable && c.name == "canary" { // it adds a cluster to a bootstrap that cannot be parsed
+					want = "review"
+				}
+				if got != want && !editsTemplate {
 					t.Errorf("%s: the gate says %s, want %s", name, got, want)
 				}
 				if lost := slices.DeleteFunc(slices.Clone(wantFound), func(f string) bool { return slices.Contains(found, f) }); len(lost) > 0 {

@@ -79,7 +79,7 @@ func findUntouched(loads [2]*partsLoading) untouched {
 	var needed []string
 	for i, e := range environments {
 		if !isUntouched[i] {
-			needed = slices.Concat(needed, listed[0][e.Name], listed[1][e.Name])
+			needed = append(needed, slices.Concat(listed[0][e.Name], listed[1][e.Name])...)
 			continue
 		}
 		u.environments[e.Name] = true

@@ -247,7 +247,7 @@ func (d *division) compareLoaded(sides [2]side.Side, o match.Options) (*result.R
 
 	report.ReadFiles = 0
 	for _, p := range report.ChangedFiles {
-		if f := cmp.Or(p.New, p.Old); side.IsConfiguration(f) && !d.isCounted[f.Name] {
+		if f := cmp.Or(p.New, p.Old); f.IsConfiguration() && !d.isCounted[f.Name] {
 			d.isCounted[f.Name] = true
 			report.ReadFiles++
 		}

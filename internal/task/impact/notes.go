@@ -144,7 +144,7 @@ func uncheckedNames(report *result.Report, all bool) string {
 
 // uncheckedParts returns those of a file, which may be nil.
 func uncheckedParts(f *workspace.File) (parts []coverage.Part) {
-	if f == nil || !side.IsConfiguration(f) {
+	if f == nil || !f.IsConfiguration() {
 		return nil
 	}
 	for _, m := range side.SettingsOf(f) {

@@ -117,7 +117,7 @@ func (c *Comparer) noteUnusedTemplate(name string) {
 func evaluatedFiles(files []*workspace.File) map[string]bool {
 	paths := map[string]bool{}
 	for _, f := range files {
-		if side.IsConfiguration(f) {
+		if f.IsConfiguration() {
 			maps.Copy(paths, grouping.Set(result.FileNames(f), workspace.AbsPath))
 		}
 	}
@@ -128,7 +128,7 @@ func evaluatedFiles(files []*workspace.File) map[string]bool {
 func readingsOf(files []*workspace.File, scope *checkout.Scope) map[string]rendering.Reading {
 	readings := map[string]rendering.Reading{}
 	for _, f := range files {
-		if !side.IsConfiguration(f) {
+		if !f.IsConfiguration() {
 			continue
 		}
 

@@ -11,7 +11,6 @@ import (
 	"github.com/edsctl/edsctl/internal/load/workspace"
 	"github.com/edsctl/edsctl/internal/task/impact/match"
 	"github.com/edsctl/edsctl/internal/task/impact/result"
-	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
 
 // Comparer has the step that accounts for each changed file.
@@ -33,7 +32,7 @@ func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
 		roots := map[string]*workspace.File{}
 		for _, root := range c.Old.Roots() {
 			for _, name := range result.FileNames(root) {
-				if side.IsConfiguration(root) {
+				if root.IsConfiguration() {
 					roots[c.SamePath(name)] = root
 				}
 			}

@@ -229,7 +229,7 @@ func DoubtWarnings(before, after side.Side, names map[string]bool, o match.Optio
 	}
 
 	var was []diag.Finding
-	for _, f := range grouping.Where(before.Roots(), side.IsConfiguration) {
+	for _, f := range grouping.Where(before.Roots(), (*workspace.File).IsConfiguration) {
 		was = append(was, before.Workspace.Findings(f)...)
 	}
 	return grouping.Map(introduced(before, after, was, now), func(f diag.Finding) result.Warning { return result.Warning{Finding: f} })

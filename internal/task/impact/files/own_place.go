@@ -20,13 +20,17 @@ func AddOwnErrors(report *result.Report, before, after side.Side, own []diag.Fin
 	}
 
 	for _, f := range errors {
-		message, hint := wordsOf(after, &result.Warning{Finding: f})
-		text := "under its own bootstrap, " + message
-		at := diff.Change{Kind: result.KindFile, Field: f.Rule, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
-
-		r := result.New(f.File, "", f.File, at)
-		r.Fail(f.Rule, at, "%s [%s]", text, f.Rule)
-		r.Reasons[0].Display.Advice = hint
-		report.Results = append(report.Results, r)
+		report.Results = append(report.Results, failureOf(after, f, f.Rule, "under its own bootstrap, "))
 	}
+}
+
+// failureOf returns a result for an error that no pair of resources shows.
+func failureOf(in side.Side, f diag.Finding, kind, introduction string) *result.Result {
+	message, hint := wordsOf(in, &result.Warning{Finding: f})
+	at := diff.Change{Kind: result.KindFile, Field: kind, Text: introduction + message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
+
+	r := result.New(f.File, "", f.File, at)
+	r.Fail(kind, at, "%s [%s]", at.Text, f.Rule)
+	r.Reasons[0].Display.Advice = hint
+	return r
 }

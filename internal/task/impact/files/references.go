@@ -170,7 +170,7 @@ func readReferenced(s *side.Index, from *workspace.File, name string) (found str
 func hasRead(s *side.Index, name string) bool {
 	return slices.ContainsFunc(s.Files, func(f *workspace.File) bool {
 		decoded := len(f.Configs) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return !r.Absent || r.Cluster != nil })
-		return f.Name == name && side.IsConfiguration(f) && decoded
+		return f.Name == name && f.IsConfiguration() && decoded
 	})
 }
 

@@ -27,7 +27,7 @@ func (c *Comparer) compareUnevaluated(reported map[string]bool) (map[string]bool
 	var files, resources [2][]*textPart
 	var objects [2][]*meshObject
 	for _, p := range c.Files.Changed {
-		isOtherFile := side.FileName(p.Old) == side.FileName(p.New) && !side.IsConfiguration(p.Old) && !side.IsConfiguration(p.New)
+		isOtherFile := side.FileName(p.Old) == side.FileName(p.New) && !p.Old.IsConfiguration() && !p.New.IsConfiguration()
 		if isOtherFile && sameFile(c.Old, c.New, p) {
 			continue // as are most files of a repository
 		}
@@ -44,11 +44,11 @@ func (c *Comparer) compareUnevaluated(reported map[string]bool) (map[string]bool
 			if len(whole)+len(mesh) > 0 {
 				compared[workspace.AbsPath(f.Name)] = true
 			}
-			if !reported[f.Name] || side.IsConfiguration(f) {
+			if !reported[f.Name] || f.IsConfiguration() {
 				files[i] = append(files[i], whole...)
 			}
 			objects[i] = append(objects[i], mesh...)
-			if side.IsConfiguration(f) {
+			if f.IsConfiguration() {
 				isInOtherRoot := func(t *textPart) bool { return f.LoadsKeysOf(t.file) && s.RootNamed[t.file] != nil }
 				resources[i] = append(resources[i], slices.DeleteFunc(unreadResources(f), isInOtherRoot)...)
 			}
@@ -114,13 +114,13 @@ func unevaluatedParts(s side.Side, f *workspace.File) ([]*textPart, []*meshObjec
 	}
 
 	t := &textPart{file: f.Name, data: data}
-	mayHaveResources := !side.IsConfiguration(f) && f.SkipReason != eds.SkippedReport && f.SkipReason != workspace.SkippedBuilt
+	mayHaveResources := !f.IsConfiguration() && f.SkipReason != eds.SkippedReport && f.SkipReason != workspace.SkippedBuilt
 	switch {
 	case hasOnlyComments(data):
 		return nil, nil, nil
 	case f.Unevaluated() && f.Rendering != nil:
 		return renderedTemplate(t)
-	case f.Unevaluated(), !side.IsConfiguration(f) && feedsTemplate(s, t):
+	case f.Unevaluated(), !f.IsConfiguration() && feedsTemplate(s, t):
 		t.kind = result.ReasonTemplate
 	case s.Workspace.PartlyTranslated(f):
 		t.kind = result.ReasonMeshObject

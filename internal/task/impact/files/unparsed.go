@@ -58,7 +58,7 @@ func (f changedFile) keepsObjectAt(line int) bool {
 // unreadableParts returns the problems for which parts of a file, or of those that it references, were not decoded.
 func unreadableParts(s *side.Index, f *workspace.File) []diag.Finding {
 	switch {
-	case side.IsConfiguration(f):
+	case f.IsConfiguration():
 		return slices.DeleteFunc(s.ProblemsOf(f), func(p diag.Finding) bool { return !decode.IsFatal(p.Rule) })
 	case f.Rendering != nil && !f.Unevaluated() && f.Rendering.SyntaxError() != nil:
 		return []diag.Finding{{Rule: ruleSyntax, File: f.Name, Message: f.Rendering.SyntaxError().Error()}}

@@ -128,7 +128,7 @@ func bearsOnEnvoy(f changedFile, loaded []*workspace.File) bool {
 	lines := changedLines(f.before, f.after)
 	mentions := func(text []byte, word string) bool { return word != "" && bytes.Contains(text, []byte(word)) }
 	return startsEnvoy().Match(lines) || slices.ContainsFunc(loaded, func(config *workspace.File) bool {
-		if !side.IsConfiguration(config) && !config.Unevaluated() {
+		if !config.IsConfiguration() && !config.Unevaluated() {
 			return false
 		}
 		return mentions(config.Data, filepath.Base(f.name)) || mentions(lines, filepath.Base(config.Name))
@@ -147,7 +147,7 @@ func (c *Comparer) countFiles(compared map[string]bool) {
 	for _, p := range c.Files.Changed {
 		f := cmp.Or(p.New, p.Old)
 		switch {
-		case side.IsConfiguration(f):
+		case f.IsConfiguration():
 			c.Report.ReadFiles++
 		case compared[absPath(f.Name)] && !c.needsRendering[f.Name] && !sameFile(c.Old, c.New, p):
 			c.Report.ReadFiles++

@@ -227,7 +227,7 @@ func CanValidate(p result.FilePair) bool {
 		return false
 	}
 	if !p.New.Unevaluated() {
-		return side.IsConfiguration(p.New)
+		return p.New.IsConfiguration()
 	}
 
 	bothRead := p.Old != nil && len(p.Old.Configs) > 0 && len(p.New.Configs) > 0

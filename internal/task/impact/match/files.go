@@ -44,7 +44,7 @@ func PairFiles(before, after side.Side, origins map[string]string) FileTable {
 		if hasBoth {
 			t.add(p.Old.Name, p.New.Name)
 		}
-		if !hasBoth || !side.IsConfiguration(p.New) || !side.SameText(p.Old, p.New) {
+		if !hasBoth || !p.New.IsConfiguration() || !side.SameText(p.Old, p.New) {
 			t.Changed = append(t.Changed, p)
 		}
 	}
@@ -75,7 +75,7 @@ func (t *FileTable) addReferenced(before, after []string) {
 
 // fileKey keeps the files for Envoy apart from the others. Among several in a directory, the node decides.
 func fileKey(f *workspace.File, name string) pairing.Key {
-	key := pairing.Key{Name: fmt.Sprint(side.IsConfiguration(f) || f.Unevaluated()), File: name}
+	key := pairing.Key{Name: fmt.Sprint(f.IsConfiguration() || f.Unevaluated()), File: name}
 	if bootstraps := f.Bootstraps(); len(bootstraps) > 0 {
 		key.Owner = bootstraps[0].NodeCluster + "/" + bootstraps[0].NodeID
 	} else if len(f.Resources) > 0 {
@@ -90,7 +90,7 @@ func findRenames(was, now []*workspace.File) map[string]string {
 	oldNames, names := grouping.Set(was, side.FileName), grouping.Set(now, side.FileName)
 	byText := map[string][]string{}
 	for _, f := range now {
-		if side.IsConfiguration(f) && len(f.Data) > 0 && !oldNames[f.Name] {
+		if f.IsConfiguration() && len(f.Data) > 0 && !oldNames[f.Name] {
 			byText[string(f.Data)] = append(byText[string(f.Data)], f.Name)
 		}
 	}
@@ -168,7 +168,7 @@ func (c *Comparison) MovedFindings(p result.FilePair, findingsOf func(*workspace
 
 	has := resourceNamesOf(p.New)
 	for _, other := range c.Files.Changed {
-		if other.Old == nil || other.Old == p.Old || !side.IsConfiguration(other.Old) {
+		if other.Old == nil || other.Old == p.Old || !other.Old.IsConfiguration() {
 			continue
 		}
 		stays := resourceNamesOf(other.New)

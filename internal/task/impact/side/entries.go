@@ -33,7 +33,7 @@ func (e Entry) String() string {
 // entriesOf lists what was decoded from a file and from those that it references. What a running proxy reports is left out,
 // because it has much that no file does.
 func entriesOf(f *workspace.File) (entries []Entry) {
-	if !IsConfiguration(f) || HasDump(f) || f.Data == nil {
+	if !f.IsConfiguration() || HasDump(f) || f.Data == nil {
 		return nil
 	}
 

@@ -9,11 +9,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// IsConfiguration reports whether a file was read as Envoy configuration.
-func IsConfiguration(f *workspace.File) bool {
-	return f.IsConfiguration()
-}
-
 // HasDump reports whether a file holds a config dump.
 func HasDump(f *workspace.File) bool {
 	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeConfigDump })
