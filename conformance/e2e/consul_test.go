@@ -85,7 +85,7 @@ func TestConsul(t *testing.T) {
 	watch := start(t, exec.Command(edsctlPath(t), "watch", "--bootstrap", bootstrap))
 	watch.waitFor(t, "2 endpoints")
 	consul("maint", "-enable", "-service", "web-2")
-	watch.waitFor(t, "25% of the traffic moves")
+	watch.waitFor(t, "25% of Envoy's traffic moves")
 }
 
 // recordedMessages returns the bytes of all messages in a recording.

@@ -197,7 +197,7 @@ func incidents() []incident {
 		},
 		{
 			name: "wrong health check", hosts: hostList(unready), cluster: check + noPanic, await: "failed_active_hc",
-			cause: "no-usable-host", says: "path /health, Host web, on port $H0) failed: the host answered",
+			cause: "no-usable-host", says: "path /health, Host web, on port $H0) failed; the host answered",
 		},
 		{
 			name: "panic with working hosts", hosts: hostList(unready), cluster: check, await: "failed_active_hc",

@@ -42,9 +42,9 @@ func TestExpiredWaitIsReported(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"validate"}, "Envoy accepts it; not checked: clusters"},
+		{[]string{"validate"}, "not checked: clusters"},
 		{[]string{"validate", "-o", "json"}, `"unchecked": \[ "clusters" \]`},
-		{[]string{"fetch", "-o", "table"}, "Envoy accepts it; not checked: clusters"},
+		{[]string{"fetch", "-o", "table"}, "not checked: clusters"},
 		{[]string{"diff", "--gate=strict", saved}, "^PASS: [^:]*; not checked: clusters"},
 	} {
 		screen, code := screenOf(t, append(tt.args, server, shortWait)...)

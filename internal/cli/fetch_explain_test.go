@@ -186,6 +186,6 @@ func TestSummarySaysWhyEnvoyRejectsAnOldAPI(t *testing.T) {
 	t.Parallel()
 	server := &narrowServer{version: xds.V2, method: "StreamEndpoints"}
 	address := server.start(t)
-	expectRun(t, 0, `no longer has the v2 API\. Checked .* valid for the v2 API\.\s*$`, "fetch", address, "web", "-o", "table")
-	expectRun(t, 0, `no longer has the v2 API\. Checked .* valid as the API documents it\.\s*$`, "fetch", address, "web", "-o", "table", "--as-documented")
+	expectRun(t, 0, `no longer has the v2 API\.\s+Checked .* valid for the v2 API\.\s*$`, "fetch", address, "web", "-o", "table")
+	expectRun(t, 0, `no longer has the v2 API\.\s+Checked .* valid as the API documents it\.\s*$`, "fetch", address, "web", "-o", "table", "--as-documented")
 }

@@ -35,7 +35,7 @@ func everydayFlags(command string) []briefFlag {
 			{"baseline FILE", "ignore the findings recorded in this file"},
 			output,
 			{"quiet", "print only the findings that fail the run"},
-			{"verbose", "also print skipped files and doubtful findings"},
+			{"verbose", "also print skipped files and findings that may not apply"},
 		},
 		"simulate": {
 			{"name NAME", "simulate only this assignment or cluster"},

@@ -171,7 +171,7 @@ func TestCSDSTableEndsWithAVerdict(t *testing.T) {
 	addr := serveClientStatus(t, `{"name": "a", "client_status": "ACKED", "xds_config": `+liveAssignment+`},
 		{"name": "bad", "client_status": "NACKED", "error_state": {"details": "no"}}`)
 	for arg, want := range map[string]string{
-		"a":               "Checked 1 assignment: no problems found. gRPC accepts it; not checked: its routes, its connection.\n",
+		"a":               "not checked: its routes, its connection\nChecked 1 assignment: no problems found. gRPC accepts it.\n",
 		"--fail-on=never": "warning: the gRPC client rejected an update of cluster \"bad\" and has no valid version, so the calls that need it fail [resource-not-received]\n",
 	} {
 		if _, stderr, _ := runMain(t, "fetch", "csds://"+addr, arg, "-o", "table"); stderr != want {

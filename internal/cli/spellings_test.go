@@ -268,7 +268,7 @@ endpoints:
 	// Output may repeat the selector, and pads or wraps its lines to fit it.
 	spellings := regexp.MustCompile(`(address=)?192\.0\.2\.1:80|(locality=)?eu/a|zone=a|[\s-]+`)
 	// Only a selector that names a locality gets this advice.
-	localityAdvice := regexp.MustCompile(`.*to change the locality's own weight.*\n`)
+	localityAdvice := regexp.MustCompile(`.*this changes the weight of each host.*\n.*to change the locality's own weight.*\n`)
 	for _, use := range uses {
 		run := func(selector string) (string, int) {
 			stdout, stderr, code := runMain(t, slices.Concat(use.before, []string{selector + use.suffix}, use.after)...)

@@ -131,7 +131,7 @@ func TestServerWithOnlyEDS(t *testing.T) {
 			t.Errorf("%q: exit code %d, want the assignment and one note:\n%s%s", args, code, stdout, stderr)
 		}
 	}
-	expectRun(t, 0, "1 assignment.*not checked: clusters, listeners", "validate", refuses, "--plaintext")
+	expectRun(t, 0, `not checked: clusters, listeners\s+Checked 1 assignment`, "validate", refuses, "--plaintext")
 	expectRun(t, 0, "192.0.2.2", "simulate", refuses, "--plaintext")
 	expectRun(t, 0, "web 1 2 endpoints", "replay", recording)
 }

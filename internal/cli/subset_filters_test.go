@@ -108,5 +108,5 @@ func TestKnownRoutesAreFollowedBesideClusterHeader(t *testing.T) {
 	files := subsetSite{route: toBoth, cluster: noFallback}.withHosts("v1 v2")
 	files["envoy.yaml"] = strings.Replace(files["envoy.yaml"], "routes: [", "routes: [{match: {prefix: /a}, route: {cluster_header: c}}, ", 1)
 	enterSides(t, files, files)
-	expectRun(t, exit.OK, "not checked; use --metadata-match", "simulate", "new", "--max-failed", "0%", "--assert", `share("version=v2") == 0.25`)
+	expectRun(t, exit.OK, "not checked\\s+use --metadata-match", "simulate", "new", "--max-failed", "0%", "--assert", `share("version=v2") == 0.25`)
 }

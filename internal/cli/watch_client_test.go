@@ -130,7 +130,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withHost("bad", "host.example"), withEndpoints("a", 1, 1)}},
 				{held: held{withHost("bad", "host.example"), withEndpoints("a", 2, 1)}},
 			},
-			want: []string{"bad  -  1 endpoint", "a  -  1 endpoint", "a  -  +10.0.0.1:80; 50% of the traffic moves"},
+			want: []string{"bad  -  1 endpoint", "a  -  1 endpoint", "a  -  +10.0.0.1:80; 50% of Envoy's traffic moves"},
 		},
 		{
 			name: "what is gone, and what never was", args: []string{"a", "b", "--max-updates", "3"},
@@ -153,7 +153,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("service", 1, 1)}, clusters: map[string]string{"service": "cluster"}},
 				{held: held{withEndpoints("service", 2, 1)}, clusters: map[string]string{"service": "cluster"}},
 			},
-			want: []string{"service  -  1 endpoint", "service  -  +10.0.0.1:80; 50% of the traffic moves"},
+			want: []string{"service  -  1 endpoint", "service  -  +10.0.0.1:80; 50% of Envoy's traffic moves"},
 		},
 		{
 			name: "until, by the name of a cluster and of another's assignment", args: []string{"mail", "--until", "size(endpoints) >= 2"},
@@ -161,7 +161,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("mail", 2, 1), withEndpoints("eds", 1, 1)}, clusters: map[string]string{"mail": "relay", "eds": "mail"}},
 				{held: held{withEndpoints("mail", 2, 1), withEndpoints("eds", 2, 1)}, clusters: map[string]string{"mail": "relay", "eds": "mail"}},
 			},
-			want: []string{"mail  -  2 endpoints", "eds  -  1 endpoint", "eds  -  +10.0.0.1:80; 50% of the traffic moves"},
+			want: []string{"mail  -  2 endpoints", "eds  -  1 endpoint", "eds  -  +10.0.0.1:80; 50% of Envoy's traffic moves"},
 		},
 		{
 			name: "until, of all that come by EDS", args: []string{"--until", "size(endpoints) >= 2"},
@@ -178,7 +178,7 @@ func TestWatchAdmin(t *testing.T) {
 			},
 			want: []string{
 				"a  -  1 endpoint", "-  -  disconnected: /config_dump: HTTP status 503: away; reconnecting", "-  -  connected: ADDRESS",
-				"a  -  +10.0.0.1:80; 50% of the traffic moves",
+				"a  -  +10.0.0.1:80; 50% of Envoy's traffic moves",
 			},
 		},
 	}
@@ -261,8 +261,8 @@ func TestWatchCSDS(t *testing.T) {
 		got[i], _, _ = strings.Cut(got[i], "; error: ")
 	}
 	want := []string{
-		"bad  1  1 endpoint; 100% no healthy upstream", "a  -  stalled: the client does not have it", "a  1  1 endpoint; 100% no healthy upstream",
-		"bad  -  removed: the client no longer has it", `a  -  error: the gRPC client rejected version "2" of assignment "a", and keeps the previous version: priority 0 missing`, "a  1  +10.0.0.1:80; 0% of the traffic moves; 100% no healthy upstream",
+		"bad  1  1 endpoint; gRPC has no healthy upstream for 100%", "a  -  stalled: the client does not have it", "a  1  1 endpoint; gRPC has no healthy upstream for 100%",
+		"bad  -  removed: the client no longer has it", `a  -  error: the gRPC client rejected version "2" of assignment "a", and keeps the previous version: priority 0 missing`, "a  1  +10.0.0.1:80; 0% of gRPC's traffic moves; gRPC has no healthy upstream for 100%",
 	}
 	if diff := cmp.Diff(want, got); diff != "" || code != 0 {
 		t.Errorf("exit code %d, %s(-want +got):\n%s", code, stderr, diff)

@@ -205,7 +205,7 @@ func TestWatchLines(t *testing.T) {
 		{
 			name: "what is refused is told once", args: []string{"a", "bad", "--max-updates", "7"}, steps: refused,
 			want: []string{
-				"a  1  1 endpoint", "bad  1  1 endpoint" + refusal, "a  2  +10.0.0.1:80; 50% of the traffic moves", "a  3  -10.0.0.1:80; 50% of the traffic moves",
+				"a  1  1 endpoint", "bad  1  1 endpoint" + refusal, "a  2  +10.0.0.1:80; 50% of Envoy's traffic moves", "a  3  -10.0.0.1:80; 50% of Envoy's traffic moves",
 				"bad  3  1 endpoint" + refusal, "bad  4  2 endpoints", "bad  5  3 changes" + refusal,
 				"            +other.example:80", "            -10.0.0.0:80", "            -10.0.0.1:80",
 			},
@@ -218,13 +218,13 @@ func TestWatchLines(t *testing.T) {
 			},
 			want: []string{
 				"a  1  1 endpoint", "a  2  update: envoy rejects it and keeps the previous version: the bytes are not a ClusterLoadAssignment: cannot parse invalid wire-format data [resource-not-unpackable]",
-				"a  4  +10.0.0.1:80; 50% of the traffic moves",
+				"a  4  +10.0.0.1:80; 50% of Envoy's traffic moves",
 			},
 		},
 		{
 			name: "control characters", args: []string{"a", "b", "--max-updates", "2"},
 			steps: []step{{`^eds`, failing}, {`nonce=1$`, sotw(eds, "2\n", "2", withEndpoints("a", 2, 1))}},
-			want:  []string{"a  1  1 endpoint", "b  1  error: NotFound: no such \\x1b[31mthing", "a  2   +10.0.0.1:80; 50% of the traffic moves"},
+			want:  []string{"a  1  1 endpoint", "b  1  error: NotFound: no such \\x1b[31mthing", "a  2   +10.0.0.1:80; 50% of Envoy's traffic moves"},
 		},
 	}
 	for _, tt := range tests {

@@ -7,12 +7,14 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/view/eventview"
 	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 func TestWatchQualifiesTheMove(t *testing.T) {
 	for want, change := range map[string]eventview.Change{
-		"; 49% of the traffic moves in cluster web-h2\n":          {Moved: 0.49, MovedIn: "web-h2"},
-		"; 0% of the traffic moves (30% with locality weights)\n": {MovedIfWeighted: new(0.3)},
+		"; 49% of Envoy's traffic moves in cluster web-h2\n":          {Moved: 0.49, MovedIn: "web-h2"},
+		"; 0% of Envoy's traffic moves (30% with locality weights)\n": {MovedIfWeighted: new(0.3)},
+		"; 25% of gRPC's traffic moves; gRPC drops 10%\n":             {Client: diag.GRPC, Moved: 0.25, Dropped: 0.1},
 	} {
 		change.Changes = []diff.Change{{Kind: diff.Added, Address: "192.0.2.1:80"}}
 		var out strings.Builder

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/config"
 	"github.com/edsctl/edsctl/internal/read/redact"
@@ -103,4 +104,13 @@ func (e *Process) DocumentOutput() io.Writer {
 // PrintLine prints exactly one line, even if the arguments contain line breaks.
 func PrintLine(w io.Writer, format string, args ...any) {
 	fmt.Fprintln(w, escape.Line(fmt.Sprintf(format, args...)))
+}
+
+// PrintNote writes a note as reports do, with a line for each fact.
+func PrintNote(w io.Writer, text string) {
+	answer, further := phrase.Facts(text)
+	PrintLine(w, "note: %s", answer)
+	for _, fact := range further {
+		PrintLine(w, noteIndent+"%s", fact)
+	}
 }

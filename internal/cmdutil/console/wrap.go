@@ -21,15 +21,17 @@ func (w wrappingWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+const noteIndent = "      " // as wide as "note: "
+
 // wrapMessages wraps only complete lines, so progress bars and prompts stay as they are.
 func wrapMessages(text string, width int) string {
-	const indent = "      " // as wide as "note: "
-
 	var wrapped strings.Builder
 	for line := range strings.Lines(text) {
 		message, isComplete := strings.CutSuffix(line, "\n")
-		if isComplete && textwrap.Width(message) > width && !mustStayWhole(message) {
-			line = strings.Join(textwrap.Lines(message, width-len(indent)), "\n"+indent) + "\n"
+		words := strings.TrimPrefix(message, noteIndent)
+		if isComplete && textwrap.Width(message) > width && !mustStayWhole(words) {
+			indent := strings.TrimSuffix(message, words)
+			line = indent + strings.Join(textwrap.Lines(words, width-len(noteIndent)), "\n"+noteIndent) + "\n"
 		}
 		wrapped.WriteString(line)
 	}

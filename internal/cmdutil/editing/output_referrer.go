@@ -20,7 +20,7 @@ func FindReaders(ctx context.Context, env *console.Process, file string, content
 
 	readers, err := referrer.FindReaders(ctx, file, c, content)
 	for _, note := range readers.Notes {
-		console.PrintLine(env.Stderr, "note: %s", note.Format(nil))
+		console.PrintNote(env.Stderr, note.Format(nil))
 	}
 	return readers, err
 }

@@ -31,7 +31,7 @@ func (g *Gaps) AddNotes(notes ...diag.Note) {
 
 func (g *Gaps) PrintNotes(env *console.Process, advice diag.Advice) {
 	for _, note := range g.Notes.Format(advice) {
-		fmt.Fprintf(env.Stderr, "note: %s\n", escape.Line(note))
+		console.PrintNote(env.Stderr, note)
 	}
 }
 

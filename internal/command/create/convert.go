@@ -147,7 +147,7 @@ func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions,
 		loaded := ws.Read(ctx, file)
 		errs = append(errs, loaded.Err)
 		for _, note := range loaded.Limitations().Format(nil) {
-			console.PrintLine(env.Stderr, "note: %s", note)
+			console.PrintNote(env.Stderr, note)
 		}
 		if loaded.Err != nil || loaded.Skipped {
 			continue

@@ -232,7 +232,7 @@ func (o *createOptions) validation(cmd *cobra.Command, env *console.Process) (va
 	}
 	file := ws.Unwritten(cmd.Context(), o.File)
 	for _, note := range workspace.ClientNotes(file) {
-		console.PrintLine(env.Stderr, "note: %s", note.Text)
+		console.PrintNote(env.Stderr, note.Text)
 	}
 	return file.Profile.Validation, nil
 }

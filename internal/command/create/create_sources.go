@@ -158,7 +158,7 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *console.Process, c
 		return hint.With(err, editing.SliceHint(err)...)
 	}
 	for _, note := range found.Notes {
-		console.PrintLine(env.Stderr, "note: %s", note)
+		console.PrintNote(env.Stderr, note)
 	}
 	if c.Name == "" {
 		c.Name = found.Service

@@ -64,7 +64,7 @@ tracing. For the first group, show the traffic before and after, the fraction of
 hash keys that move, and any part of the update that Envoy will not apply.
 
 With --base, REV is compared with what merging the working tree into it gives.
-Otherwise a side can be a file, a directory, "-", a recording from fetch or
+Otherwise a version can be a file, a directory, "-", a recording from fetch or
 watch, a management server (xds://HOST:PORT/NAME), a running Envoy
 (admin://HOST:PORT/NAME) or a gRPC client (csds://HOST:PORT/NAME).
 
@@ -281,7 +281,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 			_, _ = fmt.Fprintln(env.Stderr, "no differences found"+diffview.NotChecked(r.inputs.UnreadTypes()))
 		}
 		for _, note := range brief.ShownNotes(r.render(output.Target{})) { // text output has none when nothing differs
-			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
+			console.PrintNote(env.Stderr, note)
 		}
 	}
 	return nil
@@ -316,7 +316,7 @@ func diffFailure(d *diffview.Diff) (failure string, isQuiet bool) {
 			return a.Name + ": " + rejections[0].Text, false
 		}
 	}
-	return "the two sides differ", true
+	return "the two versions differ", true
 }
 
 // inputFiles returns the files that a report must not overwrite.

@@ -59,9 +59,9 @@ func (o *diffOptions) checkSides(args []string) error {
 
 	switch {
 	case sides != 2:
-		return exit.WithUsage(errors.New("needs two sides, OLD and NEW, or --base REV"))
+		return exit.WithUsage(errors.New("needs two versions, OLD and NEW, or --base REV"))
 	case len(args) == 2 && args[0] == "-" && args[1] == "-":
-		return errors.New("only one side can be standard input")
+		return errors.New("only one of OLD and NEW can be standard input")
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputs.Set, args [
 		return &comparison{inputs: set, sides: sides}, nil
 	}
 	if !sides[0].whole || !sides[1].whole {
-		return nil, exit.Usagef("--render: needs --base, two directories to run in, or fewer than two other sides")
+		return nil, exit.Usagef("--render: needs --base, two directories to run in, or fewer than two other arguments")
 	}
 
 	sites := [2]rendering.Site{o.SiteIn(args[0]), o.SiteIn(args[1])}

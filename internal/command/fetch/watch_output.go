@@ -133,6 +133,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 
 	if c := ev.Change; c != nil {
 		line.Change = &eventview.Change{Endpoints: c.Endpoints, Changes: c.Changes, Moved: c.Moved, Dropped: c.Dropped, Unavailable: c.Unavailable, NoCluster: c.NoCluster}
+		line.Change.Client = o.watcher.Checker.Client
 		line.Change.MovedIn, line.Change.MovedIfWeighted = c.MovedIn, c.MovedIfWeighted
 		for _, p := range c.Problems {
 			line.Change.Rules = append(line.Change.Rules, report.UpdateFinding{Rule: p.Rule, Severity: lint.Lookup(p.Rule).Severity, Path: p.Path.String(), Message: p.Message})

@@ -152,7 +152,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 
 func printNotes(env *console.Process, notes diag.Notes) {
 	for _, line := range notes.Format(nil) {
-		console.PrintLine(env.Stderr, "note: %s", line)
+		console.PrintNote(env.Stderr, line)
 	}
 }
 

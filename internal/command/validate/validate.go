@@ -250,7 +250,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	r.listPairs(env, checked)
 	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(r.WorkloadCommand("validate", paths)))
 	for _, note := range r.ShownNotes(notes).Format(r.advice) {
-		console.PrintLine(env.Stderr, "note: %s", note)
+		console.PrintNote(env.Stderr, note)
 	}
 	if err := foundNone(result); err != nil && !r.allowEmpty {
 		r.outcome.AddGap(outcome.Empty, err)

@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/model/remedy"
 	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -136,8 +137,9 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 			p.Message += "; its hosts have " + phrase.List(names, phrase.Many)
 		}
 	}
+	balancing := policy.ForEnvoy(target.Cluster.Message, r.c.EnvoyVersion)
 	p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
-		"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
+		"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host; or "+remedy.SubsetFallback(&balancing))
 	if outage.IsEmptyOrDrained(target) && !target.IsLoadedByPath() || !r.c.showsHosts(target) {
 		r.isNeeded = nil
 	}

@@ -128,7 +128,7 @@ func TestNotesStateLimitsAndAssumptions(t *testing.T) {
 		{"runtime from RTDS", layer(`"rtds_layer"`), two, []string{"ignore runtime values"}},
 		{"health checks", dumpWith(`"health_checks": [{}],`, one), one, []string{"web: health was not compared"}},
 		{"no dump", hostsPage, two, []string{noPolicy, "assume round robin"}},
-		{"only health_flags", filtered, one, []string{"one side does not show them"}},
+		{"only health_flags", filtered, one, []string{"one of the inputs does not show them"}},
 		{"no locality weights", withoutEDS, two, []string{noPolicy, "cannot be predicted without locality weights"}},
 		{"static cluster in the reference", hostsPage, inline("STATIC"), []string{assumedEDS, noPolicy}},
 		{"DNS cluster in the reference", hostsPage, inline("STRICT_DNS"), []string{assumedStatic}},
@@ -152,7 +152,7 @@ ports: [{port: 80}]
 endpoints: [{addresses: [192.0.2.1], zone: a}, {addresses: [192.0.2.2], zone: b}, {addresses: [192.0.2.3], zone: b}]
 `)
 	checkReport(t, r, "stale | web [a] 40% missing .3")
-	checkNotes(t, r, "the weight and priority of others in its zone", "one side does not show them")
+	checkNotes(t, r, "the weight and priority of others in its zone", "one of the inputs does not show them")
 }
 
 func TestNotesOnAVote(t *testing.T) {

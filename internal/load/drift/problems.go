@@ -139,10 +139,10 @@ func (ps *problemSet) compareSettings(s *snapshot, name string) []Change {
 
 func (s *snapshot) noteLimits(name string, d eds.Detail) {
 	if !d.Has(eds.ShowsHealth) {
-		s.note("health was not compared, because one side mixes it with the results of local checks", name)
+		s.note("health was not compared, because one of the inputs mixes it with the results of local checks", name)
 	}
 	if !d.Has(eds.ShowsPlacement) {
-		s.note("weights, localities, priorities, metadata and policy were not compared, because one side does not show them")
+		s.note("weights, localities, priorities, metadata and policy were not compared, because one of the inputs does not show them")
 	} else if !d.Has(eds.ShowsPolicy) {
 		s.note("locality weights, metadata and policy were not compared, because /clusters does not show them")
 	}

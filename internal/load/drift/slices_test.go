@@ -124,5 +124,5 @@ func TestPolicyDoesNotMatterIfAllEndpointsAreLocal(t *testing.T) {
 	fleet := startFleet(t, fakeEnvoy{metadata: "NODE_NAME", clusters: map[string][]fakeHost{"outbound|80||web.shop.svc": hosts(1)}})
 	report := run(t, fleet, against(t, slice))
 	checkReport(t, report, "in_sync")
-	checkNotes(t, report, "one side does not show them")
+	checkNotes(t, report, "one of the inputs does not show them")
 }

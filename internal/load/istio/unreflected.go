@@ -126,7 +126,7 @@ func (c *Comparison) lacks(needed evidence, ch *change) string {
 
 		switch {
 		case len(c.Pairs) > 0 && !slices.ContainsFunc(c.Pairs, (*Pair).hasBoth):
-			return "no caller is on both sides"
+			return "no caller is in both versions"
 		case !c.before.isVisible(s.host()):
 			return "a Sidecar or an exportTo hides " + s.host() + " from the callers that were compared"
 		case needed == knownPods && c.before.cluster.podless[s.host()] && c.after.cluster.podless[s.host()]:

@@ -26,6 +26,8 @@ type Files struct {
 	Beside map[string]bool
 	// Aloof has the names that are hidden or that git ignores. They count only for the files that they load.
 	Aloof map[string]bool
+	// Above has the names that are in no project, and lie above an argument. They too count only for the files that they load.
+	Above map[string]bool
 	Notes diag.Notes
 }
 
@@ -37,7 +39,7 @@ type Argument struct {
 
 // Around lists the files around some arguments. walked are the directories in which these were found.
 func (p *Projects) Around(ctx context.Context, arguments []Argument, walked []string) Files {
-	files := Files{Beside: map[string]bool{}, Aloof: map[string]bool{}}
+	files := Files{Beside: map[string]bool{}, Aloof: map[string]bool{}, Above: map[string]bool{}}
 	isWalked := grouping.Set(walked, p.scope.Abs)
 	isListed := map[string]bool{"": true}
 	byDirectory := grouping.By(arguments, func(a Argument) string { return path.Dir(a.Name) })
@@ -68,6 +70,9 @@ func (p *Projects) Around(ctx context.Context, arguments []Argument, walked []st
 	for _, name := range files.Names {
 		dir := hiddenDirectoryOf(name)
 		files.Aloof[name] = dir != "" && !isOpened[dir] || !files.Beside[name] && p.isIgnored(name, members)
+		if files.Beside[name] {
+			delete(files.Above, name)
+		}
 	}
 	return files
 }
@@ -172,7 +177,10 @@ func (p *Projects) addAbove(files *Files, dirs []string, isListed, members map[s
 	for _, dir := range dirs {
 		if key := "above " + dir; !isListed[key] {
 			isListed[key] = true
-			files.Names = append(files.Names, slices.DeleteFunc(p.filesIn(dir), isMember)...)
+			for _, name := range slices.DeleteFunc(p.filesIn(dir), isMember) {
+				files.Names = append(files.Names, name)
+				files.Above[name] = p.Root(name) == ""
+			}
 		}
 	}
 }

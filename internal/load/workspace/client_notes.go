@@ -3,12 +3,14 @@ package workspace
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/load/clientsigns"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -39,34 +41,54 @@ func (f *File) isForEnvoyToo() bool {
 	return f.isInferredGRPC() && len(f.Profile.Validation.Clients) > 1
 }
 
+// isForGRPCToo reports whether gRPC judges any part of a file, although its directory has something that only Envoy can use.
+func (f *File) isForGRPCToo() bool {
+	if f.signs == nil || !f.signs.AreMixed() {
+		return false
+	}
+
+	options := &f.Profile.Validation
+	isRouted := func(r *eds.Resource) bool { return options.OtherClients != nil && len(options.OtherClients(r)) > 0 }
+	return len(options.Clients) > 1 || slices.ContainsFunc(f.Resources, isRouted)
+}
+
 // clientNotes takes the verdicts on the files that have become gRPC's.
 func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
-	var used, forBoth []string
+	var forGRPC, mixed, forBoth []*File
 	for _, f := range files {
 		switch {
 		case f.isForEnvoyToo():
-			used = append(used, f.signs.APIListener)
-			forBoth = append(forBoth, f.Name)
+			forGRPC = append(forGRPC, f)
+			forBoth = append(forBoth, f)
 		case f.isInferredGRPC():
-			used = append(used, f.signs.APIListener)
-		case f.signs != nil && f.signs.AreMixed():
-			const format = "the client is Envoy, because of %s, and also gRPC for what the API listener in %s leads to; use --client to choose one"
-			notes.Add(diag.Notef(codeClientInferred, format, f.signs.Envoy, f.signs.APIListener))
+			forGRPC = append(forGRPC, f)
+		case f.isForGRPCToo():
+			mixed = append(mixed, f)
 		}
 	}
-	list := func(names []string) string { return phrase.List(grouping.Distinct(names), phrase.Few) }
 
-	if len(used) > 0 {
+	list := func(names []string) string { return phrase.List(grouping.Distinct(names), phrase.Few) }
+	names := func(files []*File) string { return list(grouping.Map(files, func(f *File) string { return f.Name })) }
+	listeners := func(files []*File) string {
+		return list(grouping.Map(files, func(f *File) string { return f.signs.APIListener }))
+	}
+
+	if len(mixed) > 0 {
+		const format = "gRPC is a client too for %s, because of the API listener in %s; use --client to choose either Envoy or gRPC"
+		notes.Add(diag.Notef(codeClientInferred, format, names(mixed), listeners(mixed)))
+	}
+	if len(forGRPC) > 0 {
 		advice := "use --client to choose another"
 		if rejected := rejectedByEnvoy(judged); len(rejected) > 0 {
 			advice = "Envoy would reject " + list(rejected) + ", so use --client all if it gets these files too"
 		}
-		notes.Add(diag.Notef(codeClientInferred, "the client is gRPC, because of the API listener in %s; %s", list(used), advice))
+		const format = "the client is gRPC for %s, because of the API listener in %s; %s"
+		notes.Add(diag.Notef(codeClientInferred, format, names(forGRPC), listeners(forGRPC), advice))
 	}
 	if len(forBoth) > 0 {
 		const format = "the assignments in %s are judged for Envoy too, because they have neither a route nor locality weights; " +
 			"to choose one client, add an entry such as {paths: [FILE], flags: {client: envoy}} under overrides in .edsctl.yaml"
-		notes.Add(diag.Notef(codeEnvoyToo, format, list(forBoth)))
+		notes.Add(diag.Notef(codeEnvoyToo, format, names(forBoth)))
 	}
 	return notes
 }

@@ -37,6 +37,7 @@ type search struct {
 	found         []*File
 	unusable      []*File         // templates and damaged files
 	beside, aloof map[string]bool // see project.Files
+	above         map[string]bool // likewise
 	notes         diag.Notes
 	unreadable    *sync.Map // the error for each file that could not be read, by name
 
@@ -68,6 +69,7 @@ func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument,
 	}
 	around := w.projects.Around(ctx, arguments, walked)
 	s.beside, s.aloof, s.notes = around.Beside, around.Aloof, around.Notes
+	s.above = around.Above
 	isKnown := grouping.Set(known, func(name string) string { return name })
 	names := slices.DeleteFunc(slices.Clone(around.Names), func(name string) bool {
 		return isKnown[name] || w.declared.untouched.files[name] || !hasConfigExtension(name) && !placeholder.MatchesSourceGlobs(name)
@@ -184,7 +186,7 @@ func (s *search) takeWanted() (wanted []*text) {
 		isWanted := make([]bool, len(s.unread))
 		parallel.For(len(s.unread), 0, func(i int) {
 			t := s.unread[i]
-			isPartner := isFirst && (t.mayRoute && s.topics.NeedsRouting || s.topics.MayBeIn(t.filled))
+			isPartner := isFirst && !s.above[t.name] && (t.mayRoute && s.topics.NeedsRouting || s.topics.MayBeIn(t.filled))
 			isWanted[i] = isPartner || t.mayReference && (skim.ContainsAny(t.plain, words...) || s.mentionsKeyOf(byDirectory, t))
 		})
 

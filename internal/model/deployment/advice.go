@@ -29,8 +29,8 @@ func (files Inference) Advice() string {
 
 	excluded := func(file string) string { return globsOf("/" + file) } // without the slash, a bare name matches at any depth
 
-	const format = "%s was paired with %s by name. If one is not deployed, add `exclude: [%s]` or `exclude: [%s]` to .edsctl.yaml. " +
-		"If they are deployed apart, add `environments: {a: {paths: [%s]}, b: {paths: [%s]}}`"
+	const format = "%s was paired with %s by name; if one is not deployed, add `exclude: [%s]` or `exclude: [%s]` to .edsctl.yaml; " +
+		"if they are deployed apart, add `environments: {a: {paths: [%s]}, b: {paths: [%s]}}`"
 	return fmt.Sprintf(format, files.Answer, files.Asker, excluded(files.Answer), excluded(files.Asker), globsOf(answering...), globsOf(asking...))
 }
 

@@ -3,6 +3,8 @@
 package remedy
 
 import (
+	"slices"
+
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -107,4 +109,23 @@ func Effective(r *eds.Resource, field, key string) string {
 		return "the runtime key " + key
 	}
 	return field
+}
+
+// SubsetFallback returns the change after which the requests that match no subset find a host.
+func SubsetFallback(balancing *policy.Config) string {
+	subsets := balancing.Subset
+	if subsets == nil {
+		return "set a fallback_policy"
+	}
+
+	hasOwnFallback := func(s policy.SubsetSelector) bool { return s.Fallback != "NOT_DEFINED" }
+	switch {
+	case slices.ContainsFunc(subsets.Selectors, hasOwnFallback):
+		return "change the fallback_policy that applies, which is the subset selector's if it has one"
+	case subsets.Fallback == "DEFAULT_SUBSET":
+		return "make default_subset equal the envoy.lb metadata of a host"
+	case subsets.Fallback == "ANY_ENDPOINT": // it does not apply to a subset that has hosts
+		return "restore the hosts of the subset"
+	}
+	return "set a fallback_policy"
 }

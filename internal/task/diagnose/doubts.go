@@ -44,9 +44,11 @@ func (d *diagnosis) applyDoubts() {
 		x := doubts[c.Evidence[0].File]
 		dependsOnVersion := x.condition != "" && plays(string(c.Code), ofNewAPI)
 		if x.wholeFile || dependsOnVersion {
-			c.Effect, c.Message, c.gap = Possible, c.Message+" (may not apply if "+x.condition+")", x.Gap
+			c.Effect, c.Message, c.gap = Possible, c.Message+"; this may not apply if "+x.condition, x.Gap
 		} else if c.verdict && !d.VersionKnown && !d.hasLogs() {
-			d.note("other-version", "another version or a custom build may differ from %s; its own log settles that", d.clientVersion())
+			note := diag.Notef("other-version", "another version or a custom build may differ from %s; its own log settles that", d.clientVersion())
+			note.Routine = true
+			d.addNotes(note)
 		}
 	}
 }
@@ -54,8 +56,12 @@ func (d *diagnosis) applyDoubts() {
 func (d *diagnosis) doubtFrom(f *diag.Finding, file *workspace.File) doubt {
 	switch {
 	case d.Client == diag.Envoy && !d.VersionKnown && f.RemovedAPI:
-		what := fmt.Sprintf("what an older Envoy does with %s, which uses an API that %s no longer has; pass the proxy's log or admin address, or its --envoy-version", f.File, d.clientVersion())
-		return doubt{"the proxy is older", Gap{what, askProxy}, plays(f.Rule, losesField)}
+		what := fmt.Sprintf("what an older Envoy does with %s, which uses an API that %s no longer has", f.File, d.clientVersion())
+		gap := Gap{what + "; pass the proxy's log or admin address, or its --envoy-version", askProxy}
+		if len(d.proxies) > 0 || d.hasLogs() {
+			gap = Gap{What: what + "; pass the proxy's --envoy-version"}
+		}
+		return doubt{"the proxy is older", gap, plays(f.Rule, losesField)}
 	case file.IsNamedDocument() && suggestsExcerpt(f, file):
 		return doubt{"the file is an excerpt", Gap{"the rest of the configuration, because " + f.File + " looks like an excerpt", saveDump}, true}
 	}

@@ -37,7 +37,7 @@ metadata: {name: web-1, namespace: shop, labels: {kubernetes.io/service-name: we
 			name: "a rejected CDS file and an empty /clusters", files: withoutClusters,
 			causes: []string{"not_applied rejected CDS | load_balancing_weight | !pass the proxy's log"},
 		}.withFile("cds.yaml", invalid),
-		sentWeights.withGaps("ADMIN/clusters", "xds://SERVER").withNotes("[locality-weight-ignored]; ask why with --name web"),
+		sentWeights.withGaps("ADMIN/clusters", "xds://SERVER").withNotes("[locality-weight-ignored], so ask why with --name web"),
 		ownBootstrap.withGaps("what the files define"),
 		rig{}.observed("a loop of updates", counters{}, good.times(50).plus(count("web: update_no_rebuild=1400")),
 			"warning resend-loop | 700 updates a second"),

@@ -32,7 +32,7 @@ const runtimeNotShown = "runtime values that were set while the proxy ran, such 
 
 func (d *diagnosis) gap(what, command string) {
 	if d.Client == diag.GRPC {
-		command = commandForGRPC(command)
+		command = d.commandForGRPC(command)
 	}
 	if d.Container != "" {
 		command = strings.Replace(command, anyContainer, d.Container, 1)
@@ -50,6 +50,14 @@ func (p *proxy) addressed(command string) string {
 	command = strings.Replace(command, "ADMIN/", cmp.Or(p.plainAddress, "ADMIN")+"/", 1)
 	command = strings.Replace(command, anyProxy, p.Name, 1)
 	return command
+}
+
+// watchCommand counts the present requests of a proxy. If its admin address was given, only a longer observation can add any.
+func (p *proxy) watchCommand() string {
+	if p.live {
+		return observeLonger
+	}
+	return askProxy
 }
 
 func (d *diagnosis) gapForEndpoints(clusters ...string) {
@@ -139,7 +147,7 @@ func (d *diagnosis) addStateGaps(p *proxy) {
 	case !p.live && p.Pages.Stats.Name == "":
 		d.gap(strings.Join(what, ", "), saveStats)
 	case d.Client == diag.GRPC:
-		d.gap(strings.Join(what, ", "), saveGRPCLog)
+		d.gap(strings.Join(what, ", "), grpcLogCommand(p.UserAgent))
 	default:
 		d.gap(strings.Join(what, ", ")+", for which the statistics are missing", saveLog)
 	}

@@ -1,20 +1,19 @@
 package diagnose
 
 import (
-	"cmp"
 	"fmt"
+	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/internal/load/routing"
+	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/internal/read/envoylog"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-const (
-	askGRPCClient = "edsctl why csds://HOST:PORT"
-	saveGRPCLog   = "GRPC_GO_LOG_SEVERITY_LEVEL=warning PROGRAM"
-)
+const askGRPCClient = "edsctl why csds://HOST:PORT"
 
 // clientNoun names a kind of client in a sentence.
 func clientNoun(client diag.Client) string {
@@ -25,9 +24,41 @@ func clientNoun(client diag.Client) string {
 }
 
 // commandForGRPC replaces a command that collects evidence from an Envoy.
-func commandForGRPC(command string) string {
-	equivalents := map[string]string{askProxy: askGRPCClient, saveDump: askGRPCClient, saveLog: saveGRPCLog, saveAccessLog: saveGRPCLog}
-	return cmp.Or(equivalents[command], command)
+func (d *diagnosis) commandForGRPC(command string) string {
+	switch command {
+	case askProxy, saveDump:
+		return askGRPCClient
+	case saveLog, saveAccessLog:
+		return d.logCommandOfClients()
+	}
+	return command
+}
+
+// logCommandOfClients returns the command that suits all gRPC clients in the input, or "" if there is none.
+func (d *diagnosis) logCommandOfClients() string {
+	var commands []string
+	for _, p := range d.proxies {
+		if p.client == diag.GRPC {
+			commands = append(commands, grpcLogCommand(p.UserAgent))
+		}
+	}
+
+	if commands = grouping.Distinct(commands); len(commands) == 1 {
+		return commands[0]
+	}
+	return ""
+}
+
+// grpcLogCommand runs a client so that it logs its xDS errors. It returns "" for an unknown library, and for grpc-java, whose
+// logging no variable controls.
+func grpcLogCommand(userAgent string) string {
+	switch {
+	case strings.HasPrefix(userAgent, "gRPC Go"):
+		return "GRPC_GO_LOG_SEVERITY_LEVEL=warning PROGRAM"
+	case grpclib.OfUserAgent(userAgent).Has(diag.GRPCCore):
+		return "GRPC_TRACE=xds_client GRPC_VERBOSITY=info PROGRAM"
+	}
+	return ""
 }
 
 func describeResolverError(c *Cause, e *envoylog.Event) {

@@ -63,7 +63,7 @@ func TestAShareNamesWhatDecidesIt(t *testing.T) {
 		about("a heavy host", toWeb(cluster("web", "lb_policy: MAGLEV", object(hosts(host(1, "load_balancing_weight: 3"), host(2))))),
 			"192.0.2.1", "share host-weight web | get 75% | !enlarge"),
 		about("the own zone", zoned(""), "192.0.2.1", "share zone-aware web | get 33.33% | smaller | (33.33%) | (50%)"),
-		about("a full zone", zoned(""), "192.0.2.3", "share zone-aware web | get none | no larger | (50%)"),
+		about("a full zone", zoned(""), "192.0.2.3", "share zone-aware web | get no requests | no larger | (50%)"),
 		about("a zone without callers", zoned(""), "192.0.2.5", "share zone-aware web | get 16.67% | a larger | (0%)"),
 		about("routing is off", zoned("common_lb_config: {zone_aware_lb_config: {routing_enabled: {value: 0}}}"),
 			"192.0.2.5", "share even-share web | get 16.67%", "warning zone-aware-inactive web"),

@@ -143,7 +143,7 @@ func (r *Report) pointToIgnoredWeights() {
 	}
 
 	if len(clusters) > 0 {
-		const text = "validate warns that the weights in %s do not give the split that they ask for [%s]; ask why with --name %s"
+		const text = "validate warns that the weights in %s do not give the split that they ask for [%s], so ask why with --name %s"
 		r.insertNote(len(r.Notes), diag.Notef("ignored-weights", text, nameClusters(clusters), strings.Join(rules, ", "), cmdline.Quote(clusters[0])))
 	}
 }

@@ -37,7 +37,7 @@ func TestPointers(t *testing.T) {
 func TestSavedClientStatus(t *testing.T) {
 	status := func(fields string) files {
 		const listener = `"typeUrl": "type.googleapis.com/envoy.config.listener.v3.Listener", "name": "greeter"`
-		return files{"csds.json": `{"config": [{"genericXdsConfigs": [{` + listener + ", " + fields + `}]}]}`}
+		return files{"csds.json": `{"config": [{"node": {"userAgentName": "gRPC Go"}, "genericXdsConfigs": [{` + listener + ", " + fields + `}]}]}`}
 	}
 	const rejected = `"clientStatus": "NACKED", "errorState": {"details": "bad"}`
 	gaps := []string{"GRPC_GO_LOG"}

@@ -202,7 +202,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 	case effect != Possible:
 	case e.weight != provenOutage:
 		c.Message += "; most attempts to connect have failed and none is open, so it may have just gone down"
-		c.gap = Gap{"whether requests fail now", askProxy}
+		c.gap = Gap{"whether requests fail now", a.proxy.watchCommand()}
 	case l.partial && a.proxy.retried[l.subject]:
 		c.Message += "; retries may have hidden that from clients"
 		c.gap = Gap{"whether the retries succeed, which the counters of hosts do not show", saveAccessLog}

@@ -337,7 +337,7 @@ func (d *diagnosis) summarizeComparison(p *proxy, c *comparison) {
 		if slices.Contains(v.Aspects, drift.Endpoints) {
 			others = drift.UncomparedHostFields + ", " + others
 		}
-		d.note("in-sync", "%s agrees with %s in %s; %s are not compared", d.nameOf(p), c.source, phrase.List(aspects, phrase.Many), others)
+		d.note("in-sync", "%s agrees with %s in %s, but %s are not compared", d.nameOf(p), c.source, phrase.List(aspects, phrase.Many), others)
 	}
 	for _, n := range c.Notes {
 		if !n.IsRemark && !n.IsMissingFile { // the finding about a missing file is a gap

@@ -336,7 +336,7 @@ func (w *walk) explainUnavailable(p *part) (named bool) {
 	}
 	c := p.cause(outsideSubset, p.failure(), atCluster,
 		fmt.Sprintf("%s of the requests to cluster %q with %s find no host in a subset", share, p.Name, describeMatch(p.match)),
-		"make the route's metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy", p.evidence()...)
+		"make the route's metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host; or "+remedy.SubsetFallback(envoyPolicy(p.resource)), p.evidence()...)
 	c.Fix = cmp.Or(w.labels.Of(p.resource.Assignment).NearMiss(p.resource, p.match), c.Fix)
 	if p.flow.FilterMayChooseSubset() {
 		c.Effect, c.Message = Warning, c.Message+", unless a filter sets other metadata"

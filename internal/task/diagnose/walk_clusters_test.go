@@ -50,13 +50,13 @@ func TestClusters(t *testing.T) {
 		{
 			name: "panic threshold unknown", files: hostsPage("healthy", "/failed_active_hc", "/failed_active_hc", "/failed_active_hc"),
 			causes: []string{
-				"possible panic web | default panic threshold, 75% | priority 0=1 of 4 healthy | health check failed",
+				"possible panic web | default panic threshold, 75% | priority 0=1 of 4 healthy | they fail their health check",
 			},
 			gaps: hostsPageGaps,
 		},
 		{
 			name: "no healthy host, whatever the threshold", files: hostsPage("/failed_active_hc"),
-			causes: []string{"requests_fail panic web | no healthy host | health check failed | fix: make the host pass"},
+			causes: []string{"requests_fail panic web | no healthy host | it fails its health check | fix: make the host pass"},
 			gaps:   hostsPageGaps,
 		},
 		{
@@ -147,7 +147,7 @@ func TestHosts(t *testing.T) {
 	const failedCheck = "warning health-check-failed web | "
 	standby := zone("b", "priority: 1", hosts(host(9)))
 	runScenarios(t, []scenario{
-		flagged("/failed_active_hc", failedCheck+"check failed | clusters.txt:0: web::192.0.2.4:80::health_flags=failed_active_hc\n"),
+		flagged("/failed_active_hc", failedCheck+"fails its health check | clusters.txt:0: web::192.0.2.4:80::health_flags=failed_active_hc\n"),
 		flagged("/failed_active_hc/active_hc_timeout", failedCheck+"timed out"),
 		flagged("/failed_active_hc/pending_active_hc", failedCheck+"has not finished"),
 		flagged("/failed_active_hc/excluded_via_immediate_hc_fail", failedCheck+"at once"),
@@ -155,7 +155,7 @@ func TestHosts(t *testing.T) {
 		flagged("/failed_outlier_check", "warning ejected web | has ejected"),
 		flagged("/failed_eds_health", "warning health-status web | health_status is UNHEALTHY"),
 		flagged("/pending_dynamic_removal", "not_applied pending-removal web | ignore_health_on_host_removal"),
-		flagged("/failed_active_hc/pending_dynamic_removal", failedCheck+"check failed"),
+		flagged("/failed_active_hc/pending_dynamic_removal", failedCheck+"fails its health check"),
 		{
 			name:   "nothing spills from a priority without hosts",
 			files:  toWeb(cluster("web", "", zone("a"), zone("b", "priority: 1", hosts(host(1), host(2), host(3, unhealthy))))),

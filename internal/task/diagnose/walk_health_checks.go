@@ -38,6 +38,14 @@ func (p *part) describeCheck(h host) string {
 	return fmt.Sprintf("the active health check (%s on %s)", what, where)
 }
 
+// describeFailedCheck says that a host fails its check, and which check that is if the input shows it.
+func (p *part) describeFailedCheck(h host) string {
+	if p.resource.Cluster == nil || len(p.resource.Cluster.Message.GetHealthChecks()) == 0 {
+		return failsCheck
+	}
+	return failsCheck + "; " + p.describeCheck(h) + " failed"
+}
+
 // checkedName returns the host name that a check sends, and says if it is the endpoint's own.
 func checkedName(ofEndpoint, ofCheck, cluster string) string {
 	usual := cmp.Or(ofCheck, cluster)
@@ -140,7 +148,7 @@ func checksFailInHandshake(c counts) bool {
 	return failed > 0 && c.of(handshakeErrors...)-c.of(connectFailures) == failed
 }
 
-const checkUnanswered = ": the host did not answer"
+const checkUnanswered = "; the host did not answer"
 
 // checkOutcome says whether the hosts answer the checks that fail. The cluster counts those of all its hosts together.
 func (p *part) checkOutcome() string {
@@ -153,9 +161,9 @@ func (p *part) checkOutcome() string {
 	case failed == 0 || !p.stats.shows(checksUnheard):
 		return ""
 	case unheard == 0:
-		return ": the host answered, but not as expected"
+		return "; the host answered, but not as expected"
 	case unheard >= failed:
 		return checkUnanswered
 	}
-	return fmt.Sprintf(": %d of the cluster's %d failed checks got no answer", unheard, failed)
+	return fmt.Sprintf("; %d of the cluster's %d failed checks got no answer", unheard, failed)
 }

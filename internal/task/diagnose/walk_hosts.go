@@ -52,6 +52,14 @@ type explanation struct {
 	fix     string
 }
 
+// These begin an explanation, and have the host as their subject.
+const (
+	failsCheck        = "it fails its health check"
+	hasNotPassedCheck = "it has not passed its health check"
+)
+
+var forSeveralHosts = strings.NewReplacer(failsCheck, "they fail their health check", hasNotPassedCheck, "they have not passed their health check")
+
 // health explains why a host is not healthy. The flag is empty unless the proxy set one itself.
 func (p *part) health(h host) (x explanation, flag string) {
 	const fixCheck = "make the host pass the cluster's health_checks, healthy_threshold times in a row; an event_logger there records why they fail"
@@ -65,15 +73,15 @@ func (p *part) health(h host) (x explanation, flag string) {
 	case s.GetFailedActiveHealthCheck() && p.noCheckHasFailed():
 		return awaitsCheck, "failed_active_hc" // as every new host has it, unless ignore_new_hosts_until_first_hc is set
 	case s.GetActiveHcTimeout() && s.GetFailedActiveHealthCheck():
-		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " timed out", fixCheck}), "failed_active_hc/active_hc_timeout"
+		return p.withIdleInterval(explanation{healthCheckFailed, failsCheck + "; " + p.describeCheck(h) + " timed out", fixCheck}), "failed_active_hc/active_hc_timeout"
 	case s.GetExcludedViaImmediateHcFail():
 		return explanation{healthCheckFailed, "a response asked to fail the health check at once", fixCheck}, "excluded_via_immediate_hc_fail"
 	case s.GetFailedActiveHealthCheck() && p.mayAwaitFirstCheck(h):
-		return explanation{healthCheckFailed, p.describeCheck(h) + " has failed, or the first has not finished yet" + p.defaultHostRemark(h), fixCheck}, "failed_active_hc"
+		return explanation{healthCheckFailed, hasNotPassedCheck + "; " + p.describeCheck(h) + " has failed, or the first has not finished yet" + p.defaultHostRemark(h), fixCheck}, "failed_active_hc"
 	case s.GetFailedActiveHealthCheck() && checksFailInHandshake(p.stats):
-		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed in the TLS handshake", fixCheckHandshake}), "failed_active_hc"
+		return p.withIdleInterval(explanation{healthCheckFailed, failsCheck + "; " + p.describeCheck(h) + " failed in the TLS handshake", fixCheckHandshake}), "failed_active_hc"
 	case s.GetFailedActiveHealthCheck():
-		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome() + p.defaultHostRemark(h), fixCheck}), "failed_active_hc"
+		return p.withIdleInterval(explanation{healthCheckFailed, p.describeFailedCheck(h) + p.checkOutcome() + p.defaultHostRemark(h), fixCheck}), "failed_active_hc"
 	case s.GetFailedOutlierCheck():
 		return explanation{ejected, "outlier detection has ejected the host after errors" + p.ejectionRules(), "stop the host's errors, which its own log shows; an ejection ends by itself"}, "failed_outlier_check"
 	case s.GetFailedActiveDegradedCheck():
@@ -133,23 +141,26 @@ func (h host) isUsable() bool {
 // hostGroup is the hosts that share an explanation.
 type hostGroup struct {
 	explanation
-	outage    *localityOutage // that they belong to, or nil
-	addresses []string
-	share     float64
-	evidence  []Evidence
+	aboutCount string          // why the requests that they got differ from their share
+	busyShare  float64         // their share under load
+	outage     *localityOutage // that they belong to, or nil
+	addresses  []string
+	share      float64
+	evidence   []Evidence
 }
 
 type hostGroups []*hostGroup
 
 // add calls evidence only for the first hosts of a group, because finding a line takes time.
-func (groups *hostGroups) add(x explanation, address string, share float64, evidence func() []Evidence) {
-	i := slices.IndexFunc(*groups, func(g *hostGroup) bool { return g.explanation == x })
+func (groups *hostGroups) add(h *simulate.Endpoint, x explanation, aboutCount string, evidence func() []Evidence) {
+	i := slices.IndexFunc(*groups, func(g *hostGroup) bool { return g.explanation == x && g.aboutCount == aboutCount })
 	if i < 0 {
-		i, *groups = len(*groups), append(*groups, &hostGroup{explanation: x})
+		i, *groups = len(*groups), append(*groups, &hostGroup{explanation: x, aboutCount: aboutCount})
 	}
 	g := (*groups)[i]
-	g.addresses = append(g.addresses, address)
-	g.share += share
+	g.addresses = append(g.addresses, h.Address)
+	g.share += h.Share
+	g.busyShare += h.ShareUnderLoad()
 	if len(g.addresses) > maxEvidence {
 		return
 	}
@@ -158,6 +169,14 @@ func (groups *hostGroups) add(x explanation, address string, share float64, evid
 			g.evidence = append(g.evidence, e)
 		}
 	}
+}
+
+// reason returns the explanation in the right number.
+func (g *hostGroup) reason() string {
+	if len(g.addresses) == 1 {
+		return g.because
+	}
+	return forSeveralHosts.Replace(g.because)
 }
 
 // subject returns the hosts with a verb in the right number.
@@ -178,7 +197,7 @@ func (w *walk) impairedHosts(p *part) hostGroups {
 		var groups hostGroups
 		for _, h := range hosts {
 			x, flag := p.health(h)
-			groups.add(x, h.Address, h.Share, func() []Evidence { return w.healthEvidence(p, h, flag) })
+			groups.add(h.Endpoint, x, "", func() []Evidence { return w.healthEvidence(p, h, flag) })
 		}
 		for _, g := range groups {
 			g.outage = outageOf(hosts[0])
@@ -195,7 +214,7 @@ func (w *walk) withHealth(p *part, c Cause) Cause {
 		if len(g.addresses) == 1 {
 			verb = "is"
 		}
-		c.Message += fmt.Sprintf("; %s %s not healthy, because %s", phrase.List(g.addresses, phrase.Few), verb, g.because)
+		c.Message += fmt.Sprintf("; %s %s not healthy, because %s", phrase.List(g.addresses, phrase.Few), verb, g.reason())
 		c.Evidence = append(c.Evidence, g.evidence...)
 		if !slices.Contains(c.Because, g.code) {
 			c.Because = append(c.Because, g.code)
@@ -214,7 +233,7 @@ func (w *walk) explainHealth(p *part, named bool) {
 		if g.code == pendingRemoval {
 			w.note("drained-host-kept", "%s drained and removed; Envoy keeps such a host until it fails a health check", g.subject(p.Name, "was", "were"))
 		} else if !named {
-			c := p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy: "+g.because, g.fix, g.evidence...)
+			c := p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy, because "+g.reason(), g.fix, g.evidence...)
 			c.outage = g.outage
 			c.planned = g.explanation == markedAs(corev3.HealthStatus_DRAINING.String())
 			w.add(c)

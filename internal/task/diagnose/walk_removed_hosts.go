@@ -23,7 +23,7 @@ func (w *walk) addRemovedHosts(p *part) {
 		switch {
 		case isRemoved && isHealthy:
 			address := simulate.EnvoyAddress(status.GetAddress())
-			removed.add(explanation{}, address, 0, func() []Evidence {
+			removed.add(&simulate.Endpoint{Address: address}, explanation{}, "", func() []Evidence {
 				return []Evidence{w.hostEvidence(p, address, "health_flags", "pending_dynamic_removal")}
 			})
 		case isRemoved, hoststatus.EDSHealth(status) == corev3.HealthStatus_DRAINING:

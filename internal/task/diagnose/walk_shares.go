@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -33,13 +34,12 @@ func (w *walk) explainShares(p *part) {
 	var groups hostGroups
 	weighted := p.followsWeights()
 	counted := w.countShares(p)
-	busy := map[explanation]float64{} // the share of each group under load
 	for _, h := range p.hosts {
 		if !refs[h.ref] {
 			continue
 		}
 		x, evidence := w.explainShare(p, h, weighted)
-		x = p.withRetries(x)
+		x = p.withEmptyLocalities(h, p.withRetries(x))
 		if failover := p.withFailover(h, x); failover != x {
 			x, evidence = failover, p.failoverEvidence
 		}
@@ -50,34 +50,82 @@ func (w *walk) explainShares(p *part) {
 			x.because += "; active requests lower each weight"
 			x.fix = busyshare.Remedy + "; otherwise " + x.advice()
 		}
+
+		aboutCount := ""
 		if counted.has(h.Address) {
-			x = counted.explainDifference(x, h)
+			aboutCount, x.fix = counted.explainDifference(x, h)
 		}
-		groups.add(x, h.Address, h.Share, evidence)
-		busy[x] += h.ShareUnderLoad()
+		groups.add(h.Endpoint, x, aboutCount, evidence)
 	}
 
 	slices.SortStableFunc(groups, func(a, b *hostGroup) int {
 		return cmp.Compare(a.share/float64(len(a.addresses)), b.share/float64(len(b.addresses)))
 	})
 	for _, g := range groups {
-		together := "together "
-		if g.share == 0 {
-			together = ""
-		}
-		subject := g.subject(p.Name, "would get", "would "+together+"get")
-		if grouping.Every(g.addresses, counted.has) {
-			subject = g.subject(p.Name, "got", "together got") + " " + counted.describe(g.addresses) + "; the prediction is"
-		}
-
-		message := fmt.Sprintf("%s %s, because %s", subject, w.describePrediction(p, g.share, busy[g.explanation]), g.because)
-		w.add(p.cause(g.code, Share, atShare, message, g.advice(), g.evidence...))
+		w.add(p.cause(g.code, Share, atShare, w.describeShare(p, g, counted), g.advice(), g.evidence...))
 	}
+}
+
+// describeShare says what some hosts get and why, and then what the proxy has counted.
+func (w *walk) describeShare(p *part, g *hostGroup, counted *countedShares) string {
+	isCounted := grouping.Every(g.addresses, counted.has)
+
+	var subject string
+	switch {
+	case !isCounted && g.share == 0:
+		subject = g.subject(p.Name, "would get", "would get")
+	case !isCounted:
+		subject = g.subject(p.Name, "would get", "would together get")
+	case g.share > 0:
+		subject = g.subject(p.Name, "should get", "should together get")
+	case g.aboutCount == "" || counted.period.kind == lifetime:
+		subject = g.subject(p.Name, "gets", "get")
+	default: // they got requests while the proxy was observed
+		subject = g.subject(p.Name, "should get", "should get")
+	}
+
+	facts := []string{fmt.Sprintf("%s %s, because %s", subject, w.describePrediction(p, g.share, g.busyShare), g.reason())}
+	if isCounted {
+		facts = append(facts, counted.describe(g.addresses))
+	}
+	if g.aboutCount != "" {
+		facts = append(facts, g.aboutCount)
+	}
+	return strings.Join(facts, "; ")
+}
+
+// withEmptyLocalities adds the weighted localities without hosts, whose share a host of the same priority inherits.
+func (p *part) withEmptyLocalities(h host, x explanation) explanation {
+	_, own := p.placeOf(h)
+	if h.Share == 0 || own == nil || own.EffectiveWeight == 0 && !envoyPolicy(p.resource).FollowsLocalityWeights() {
+		return x
+	}
+
+	var empty []string
+	for _, g := range p.resource.Assignment.GetEndpoints() {
+		weight, l := g.GetLoadBalancingWeight().GetValue(), g.GetLocality()
+		place := simulate.LocalityID{Region: l.GetRegion(), Zone: l.GetZone(), SubZone: l.GetSubZone()}
+		if g.GetPriority() == h.Priority && weight > 0 && len(g.GetLbEndpoints()) == 0 {
+			empty = append(empty, fmt.Sprintf("%s (weight %d)", phrase.Place(place), weight))
+		}
+	}
+	if len(empty) == 0 {
+		return x
+	}
+
+	names := phrase.List(empty, phrase.Few)
+	x.because += "; there are no hosts in " + names + ", so the other localities get that share too"
+	if x.fix == "" {
+		x.fix = "add hosts to " + names
+	} else {
+		x.fix = "add hosts to " + names + "; or " + x.fix
+	}
+	return x
 }
 
 // describePrediction returns a predicted share, with what it is a share of.
 func (w *walk) describePrediction(p *part, idle, busy float64) string {
-	whole := "the cluster's " + p.unit()
+	whole, isWholeCluster := "", false
 	switch {
 	case w.Request != nil:
 		whole = "the route's " + p.unit()
@@ -85,8 +133,13 @@ func (w *walk) describePrediction(p *part, idle, busy float64) string {
 		whole = fmt.Sprintf("the %s to %q", p.unit(), p.Aggregate)
 	case len(p.match) > 0:
 		whole = fmt.Sprintf("the %s with %s", p.unit(), describeMatch(p.match))
+	default:
+		whole, isWholeCluster = "the cluster's "+p.unit(), true
 	}
+
 	switch {
+	case idle == 0 && isWholeCluster:
+		return "no " + p.unit()
 	case idle == 0:
 		return "none of " + whole
 	case busyshare.Differ(idle, busy):

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 type countedShares struct {
 	*part
 	period *period
+	isLive bool // the proxy was read at its admin address
 	total  int64
 	// refusals counts the failed connections by address, and allRefusals is their sum.
 	refusals    map[string]int64
@@ -32,14 +34,14 @@ func (w *walk) countShares(p *part) *countedShares {
 	if state == nil {
 		return nil
 	}
-	if recent := p.countSharesIn(state.period); recent != nil {
+	if recent := p.countSharesIn(state.period, state.live); recent != nil {
 		return recent
 	}
-	return p.countSharesIn(&period{kind: lifetime, to: state.period.to})
+	return p.countSharesIn(&period{kind: lifetime, to: state.period.to}, state.live)
 }
 
-func (p *part) countSharesIn(span *period) *countedShares {
-	c := &countedShares{part: p, period: span, counts: span.hostsOf(p.Name), rows: map[string]observation.Endpoint{}, refusals: map[string]int64{}}
+func (p *part) countSharesIn(span *period, isLive bool) *countedShares {
+	c := &countedShares{part: p, period: span, isLive: isLive, counts: span.hostsOf(p.Name), rows: map[string]observation.Endpoint{}, refusals: map[string]int64{}}
 	requests := map[string]uint64{}
 	for _, h := range c.counts {
 		requests[h.address] += uint64(h.of(hostRequests))
@@ -69,7 +71,7 @@ func (c *countedShares) has(address string) bool {
 	return c != nil && c.rows[address].Address != ""
 }
 
-// describe completes "the hosts got".
+// describe says what some hosts got.
 func (c *countedShares) describe(addresses []string) string {
 	addresses = slices.Sorted(slices.Values(addresses))
 	var requests, open, allOpen int64
@@ -81,42 +83,48 @@ func (c *countedShares) describe(addresses []string) string {
 		}
 	}
 	share := phrase.Percent(float64(requests) / float64(c.total))
-	text := fmt.Sprintf("%s of the cluster's %s %s (%d of %d)", share, c.unit(), c.period, requests, c.total)
+	subject := "it"
+	if len(addresses) > 1 {
+		subject = "they"
+	}
+	text := fmt.Sprintf("%s got %s of the cluster's %s %s (%d of %d)", subject, share, c.unit(), c.period, requests, c.total)
 	if c.result.Unit == simulate.UnitConnections && allOpen > 0 {
 		text += fmt.Sprintf(", with %d of its %s", open, escape.Count(int(allOpen), "open connection"))
 	}
 	return text
 }
 
-const (
-	connectionsStay = "long-lived connections stay where they were opened"
-	countPresent    = "pass the proxy's admin address while it gets requests, to count only its present traffic"
-)
+const connectionsStay = "long-lived connections stay where they were opened"
 
-// explainDifference adds what can explain a count that differs from the prediction by more than sampling error.
-func (c *countedShares) explainDifference(x explanation, h host) explanation {
+// howToCountPresent is the fix if the count includes all traffic since the proxy started.
+func (c *countedShares) howToCountPresent() string {
+	if c.isLive {
+		return "ask again with --observe 30s while the proxy gets requests, to count only its present traffic"
+	}
+	return "pass the proxy's admin address while it gets requests, to count only its present traffic"
+}
+
+// explainDifference says what can explain a count that differs from the prediction by more than sampling error. It also returns
+// the fix that replaces that of x.
+func (c *countedShares) explainDifference(x explanation, h host) (remark, fix string) {
 	row := c.rows[h.Address]
 	isTCP := c.result.Unit == simulate.UnitConnections
 	if !row.Deviates {
 		if isTCP {
-			x.because += "; " + connectionsStay
+			remark = connectionsStay
 		}
-		if x.fix == "" {
-			x.fix = "nothing: the count is within sampling error of the prediction"
-		}
-		return x
+		return remark, cmp.Or(x.fix, "nothing: the count is within sampling error of the prediction")
 	}
 
 	if x.code == standbyPriority && c.retriesOtherPriorities {
-		x.fix = "find out why first attempts fail on the hosts ahead of it, if it should be idle"
-		return x
+		return "the count includes those retries", "find out why first attempts fail on the hosts ahead of it, if it should be idle"
 	}
 	if h.Share == 0 {
-		x.because += "; the count includes earlier traffic and that of any other route"
+		remark = "the count includes earlier traffic and that of any other route"
 		if isTCP {
-			x.because += ", and " + connectionsStay
+			remark += "; " + connectionsStay
 		}
-		return x
+		return remark, x.fix
 	}
 
 	direction, culprit := "lower", "this host"
@@ -124,12 +132,11 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		direction, culprit = "higher", "another host"
 	}
 	if c.isDueToRefusals(row) {
-		x.because += fmt.Sprintf("; the count is %s because connections to %s failed, and those attempts are not counted", direction, culprit)
-		x.fix = "check the address, port and TLS settings of the failing host, and that it is listening"
+		remark = fmt.Sprintf("the count is %s because connections to %s failed, and those attempts are not counted", direction, culprit)
 		if c.period.kind == lifetime { // the host may have recovered
-			x.fix = countPresent
+			return remark, c.howToCountPresent()
 		}
-		return x
+		return remark, "check the address, port and TLS settings of the failing host, and that it is listening"
 	}
 
 	var reasons, fixes []string
@@ -149,15 +156,13 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 	add(c.Policy == "ring_hash" || c.Policy == "maglev", "a hot key sends many requests to one host", "hash on a value that varies more")
 	add(c.resource.Cluster == nil, "the cluster has another policy, such as least_request with a slow host or a hash with a hot key",
 		"pass the proxy's config dump too")
-	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time", countPresent)
+	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time", c.howToCountPresent())
 	add(len(reasons) == 0, "hosts, their health or their weights changed meanwhile, or requests were retried", "count again")
 	if c.slowStartAffects(h) { // it comes last, because the ages of the hosts are not known
 		reasons = append(reasons, culprit+" was in slow start")
 	}
 
-	x.because += fmt.Sprintf("; the count may be %s because %s", direction, strings.Join(reasons, ", or because "))
-	x.fix = fixes[0]
-	return x
+	return fmt.Sprintf("the count may be %s because %s", direction, strings.Join(reasons, ", or because ")), fixes[0]
 }
 
 // slowStartAffects reports whether slow start can change the share of a host. It only divides requests among the hosts of one

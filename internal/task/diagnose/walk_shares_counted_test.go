@@ -9,7 +9,7 @@ func TestCountedShares(t *testing.T) {
 	ramp := rig{settings: leastRequest + ", least_request_lb_config: {slow_start_config: {slow_start_window: 60s}}"}
 	none := counters{}
 	scenarios := []scenario{
-		rig{}.lifetime("as predicted", split(490), "share even-share web | got 49% | (490 of 1000) | prediction is 50% | within sampling error"),
+		rig{}.lifetime("as predicted", split(490), "share even-share web | got 49% | (490 of 1000) | should get 50% | within sampling error"),
 		rig{}.lifetime("a new host", split(100), "share even-share web | got 10% | since the proxy started | this host was added later | !slow"),
 		rig{}.observed("only the window counts", split(100), split(500), "share even-share web | got 50% | in the last | !may be"),
 		rig{}.observed("no known reason", none, split(100), "share even-share web | changed meanwhile | !added later"),

@@ -46,7 +46,7 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "unhealthy", files: toWeb(clusterOf("web", host(1), host(2, unhealthy))), endpoint: second,
-			causes: []string{"share health-status web | would get none | health_status=UNHEALTHY"},
+			causes: []string{"share health-status web | would get no requests | health_status=UNHEALTHY"},
 		},
 		{
 			name: "panic", files: toWeb(clusterOf("web", host(1, unhealthy), host(2, unhealthy))), endpoint: second,
@@ -54,7 +54,7 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "standby", files: priorities(host(1)), endpoint: second,
-			causes: []string{"share standby-priority web | would get none | priority 1 is a standby", noHealthSource},
+			causes: []string{"share standby-priority web | would get no requests | priority 1 is a standby", noHealthSource},
 		},
 		{
 			name: "ahead of a standby", files: priorities(host(1)), endpoint: first,
@@ -70,7 +70,7 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "locality without a weight", files: localities(), endpoint: second,
-			causes: []string{"share locality-weight web | would get none | weight 0", "warning locality-weight-missing web"},
+			causes: []string{"share locality-weight web | would get no requests | weight 0", "warning locality-weight-missing web"},
 		},
 		{
 			name: "the first locality", files: localities(weight("1")), endpoint: first,
@@ -104,7 +104,7 @@ func TestShares(t *testing.T) {
 			name: "a route that selects no subset", endpoint: first,
 			files: toWeb(cluster("web", "lb_subset_config: {subset_selectors: [{keys: [version]}]}",
 				object(hosts(host(1, "metadata: {filter_metadata: {envoy.lb: {version: v1}}}"))))),
-			causes: []string{"requests_fail subset web | no metadata_match", "share subset web | would get none | !192.0.2.1:80=0%"},
+			causes: []string{"requests_fail subset web | no metadata_match", "share subset web | would get no requests | !192.0.2.1:80=0%"},
 		},
 		{
 			name: "ring hash", files: toWeb(cluster("web", "lb_policy: RING_HASH", pair)), endpoint: first,
@@ -145,7 +145,7 @@ func TestShares(t *testing.T) {
 				cluster("web", "common_lb_config: {zone_aware_lb_config: {min_cluster_size: 2}}", twoZones...),
 				cluster("local", "", twoZones...),
 			).plus("node: {locality: {zone: a}}").plus("cluster_manager: {local_cluster_name: local}"),
-			cluster: "web", causes: []string{"share zone-aware web | would get none"},
+			cluster: "web", causes: []string{"share zone-aware web | would get no requests"},
 		},
 		{
 			name: "panic with an unknown threshold", files: hostsPage("/failed_active_hc"), endpoint: first, gaps: hostsPageGaps,
@@ -153,7 +153,7 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "degraded", files: toWeb(clusterOf("web", host(1), host(3), host(4), host(2, "health_status: DEGRADED"))), endpoint: second,
-			causes: []string{"share health-status web | would get none | DEGRADED"},
+			causes: []string{"share health-status web | would get no requests | DEGRADED"},
 		},
 		{
 			name: "no such host", files: toWeb(cluster("web", "", pair)), endpoint: "address=192.0.2.9",

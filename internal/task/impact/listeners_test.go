@@ -53,7 +53,7 @@ func TestListenersOfSingleFiles(t *testing.T) {
 	} {
 		report := compareFiles(t, c.before, c.after, asSingleFiles)
 		checkVerdict(t, c.name, report, c.want)
-		checkNote(t, c.name, report, "only one side has their routes", c.kinds == "")
+		checkNote(t, c.name, report, "only one version has their routes", c.kinds == "")
 		if got := kindsOf(report); got != c.kinds {
 			t.Errorf("%s: got the changes %q, want %q", c.name, got, c.kinds)
 		}
@@ -83,7 +83,7 @@ func TestListenersOutsideTheScope(t *testing.T) {
 	} {
 		report := compareFiles(t, c.before, c.after, func(in *invocation) { in.AssignmentsOnly = true })
 		checkVerdict(t, c.name, report, "pass")
-		checkNote(t, c.name, report, "only one side has their routes", c.hasNote)
+		checkNote(t, c.name, report, "only one version has their routes", c.hasNote)
 	}
 }
 

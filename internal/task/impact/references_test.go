@@ -95,5 +95,5 @@ func TestSeparateCopiesOfAnEDSFile(t *testing.T) {
 	t.Parallel()
 	before := edsFile(assignmentOf("web", group("", "1")))
 	before["e.yaml"] = withScript("f.lua", fileCluster)
-	checkNote(t, "two directories", compareFiles(t, before, before), "both sides refer to the same files", false)
+	checkNote(t, "two directories", compareFiles(t, before, before), "both versions refer to the same files", false)
 }

@@ -125,7 +125,7 @@ func (b brief) verdictText() string {
 	}
 
 	if b.UnreadFiles > 0 {
-		text += "; " + nothingCompared(b.Verdict)
+		text += "; " + b.uncomparedFiles()
 	}
 	return text
 }
@@ -134,9 +134,9 @@ func (b brief) whyItPasses() string {
 	approved := len(b.approved.list)
 	switch {
 	case approved > 0 && b.UnreadFiles > 0:
-		return escape.Count(approved, "edit") + " approved; " + nothingCompared(b.Verdict)
+		return escape.Count(approved, "edit") + " approved; " + b.uncomparedFiles()
 	case b.UnreadFiles > 0:
-		return nothingCompared(b.Verdict)
+		return "no change found, but " + b.uncomparedFiles()
 	case approved > 0:
 		return escape.Count(approved, "edit") + " approved, and nothing else needs review"
 	case len(b.others.list) == 0:
@@ -159,8 +159,13 @@ func (b brief) whyItPasses() string {
 	return text
 }
 
-func nothingCompared(v *gate.Verdict) string {
-	return "nothing was compared (" + escape.Count(v.UnreadFiles, "changed file") + " not read)"
+// uncomparedFiles counts the changed files if none is configuration that edsctl reads. It says nothing about the other files,
+// which are compared if the settings move them, for example.
+func (b brief) uncomparedFiles() string {
+	if b.UnreadFiles == 1 {
+		return "1 changed file was not compared"
+	}
+	return fmt.Sprintf("%d changed files were not compared", b.UnreadFiles)
 }
 
 // highestLoad names the host whose load rises most, unless a listed reason does. It is empty if no load rises.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/internal/task/rewrite"
@@ -63,7 +64,12 @@ func editRemarks(all []rewrite.Remark, o layout.Options) (page layout.Blocks) {
 		if same[0].IsWarning {
 			label = layout.SeveritySpan(diag.Warning)
 		}
-		page.Add(layout.Paragraph{Text: layout.Spans{label, {Text: ": " + same[0].Format(nil) + report.AndSimilar(len(same)-1, "-v")}}, Hang: 2, Wrap: layout.WrapOnTerminal})
+
+		answer, further := phrase.Facts(same[0].Format(nil) + report.AndSimilar(len(same)-1, "-v"))
+		page.Add(layout.Paragraph{Text: layout.Spans{label, {Text: ": " + answer}}, Hang: 2, Wrap: layout.WrapOnTerminal})
+		for _, fact := range further {
+			page.Add(layout.Paragraph{Prefix: "  ", Text: layout.Plain(fact), Wrap: layout.WrapOnTerminal})
+		}
 	}
 	return page
 }

@@ -43,7 +43,8 @@ type WatchLine struct {
 
 // Change is what a new version of an assignment changes.
 type Change struct {
-	Endpoints int // now
+	Client    diag.Client // that the fractions are for
+	Endpoints int         // now
 	Changes   []diff.Change
 	// Moved is the fraction of all requests that goes elsewhere; Dropped and Unavailable are fractions now.
 	Moved, Dropped, Unavailable float64
@@ -57,8 +58,10 @@ type Change struct {
 	MovedIfWeighted *float64
 }
 
+func (c *Change) clientTitle() string { return report.ClientTitle(c.Client.String()) }
+
 func (c *Change) movedText() string {
-	text := phrase.Percent(c.Moved) + " of the traffic moves"
+	text := phrase.Percent(c.Moved) + " of " + c.clientTitle() + "'s traffic moves"
 	switch {
 	case c.MovedIn != "":
 		return text + " in cluster " + layout.OneLine(c.MovedIn)
@@ -191,10 +194,10 @@ func (l *WatchLine) text(p layout.Palette) string {
 		parts = append(parts, layout.OneLine(l.Text))
 	}
 	if c.Dropped > 0 {
-		parts = append(parts, phrase.Percent(c.Dropped)+" dropped")
+		parts = append(parts, c.clientTitle()+" drops "+phrase.Percent(c.Dropped))
 	}
 	if c.Unavailable > 0 {
-		parts = append(parts, p.Paint(phrase.Percent(c.Unavailable)+" no healthy upstream", layout.Bold|layout.Red))
+		parts = append(parts, p.Paint(c.clientTitle()+" has no healthy upstream for "+phrase.Percent(c.Unavailable), layout.Bold|layout.Red))
 	}
 	parts = append(parts, l.errors(p)...)
 	for _, f := range c.Rules {

@@ -43,7 +43,7 @@ func TestWatchGivesEachChangeALine(t *testing.T) {
 	change := &Change{Moved: 0.5, Changes: []diff.Change{
 		{Kind: diff.Removed, Address: "192.0.2.1:80"}, {Kind: diff.Added, Address: "192.0.2.2:80"}, {Kind: diff.Added, Address: "192.0.2.3:80"},
 	}}
-	const want = `00:00:00.000  web  2  3 changes; 50% of the traffic moves
+	const want = `00:00:00.000  web  2  3 changes; 50% of Envoy's traffic moves
               +192.0.2.2:80
               +192.0.2.3:80
               -192.0.2.1:80

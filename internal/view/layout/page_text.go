@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/base/textwrap"
 )
 
@@ -48,7 +49,7 @@ func (t *TextWriter) Write(page ...Block) {
 			t.Paragraph(b)
 		case Notes:
 			for _, note := range b.Texts {
-				t.Paragraph(Paragraph{Prefix: b.Indent + "note: ", Text: Plain(note), Wrap: b.Wrap})
+				t.note(b.Indent, note, b.Wrap)
 			}
 		case Facts:
 			t.facts(b)
@@ -63,6 +64,16 @@ func (t *TextWriter) Write(page ...Block) {
 				t.Line(line)
 			}
 		}
+	}
+}
+
+// note gives each fact of a note a line.
+func (t *TextWriter) note(indent, text string, wrap wrapping) {
+	const label = "note: "
+	answer, further := phrase.Facts(text)
+	t.Paragraph(Paragraph{Prefix: indent + label, Text: Plain(answer), Wrap: wrap})
+	for _, fact := range further {
+		t.Paragraph(Paragraph{Prefix: indent + Spaces(len(label)), Text: Plain(fact), Wrap: wrap})
 	}
 }
 

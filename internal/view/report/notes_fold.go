@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
@@ -57,7 +56,7 @@ func JoinSkipped(notes diag.Notes) diag.Notes {
 	}
 
 	things := grouping.Distinct(grouping.Map(skipping, func(n diag.Note) string { return n.Skipped }))
-	return append(others, diag.Note{Text: "not compared: " + strings.Join(things, "; ")})
+	return append(others, diag.Note{Text: "not compared: " + phrase.Series(things, ", and ")})
 }
 
 // RemarksOf returns the notes of all parts. One that every part has needs no subject.

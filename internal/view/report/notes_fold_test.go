@@ -38,7 +38,7 @@ func TestSkippedThingsShareANote(t *testing.T) {
 	routes := diag.Note{Text: "not compared, because of B: the routes", Skipped: "the routes"}
 	both := diag.Notes{bootstrap, {Text: "other"}, routes}
 	for _, tt := range []struct{ got, want []string }{
-		{FoldNotes(both, false), []string{"other", "not compared: the bootstrap; the routes"}},
+		{FoldNotes(both, false), []string{"other", "not compared: the bootstrap, and the routes"}},
 		{FoldNotes(both, true), both.Format(nil)},
 		{FoldNotes(diag.Notes{bootstrap}, false), []string{bootstrap.Text}},
 	} {

@@ -1,7 +1,6 @@
 package validateview
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -21,42 +20,40 @@ func (v *Validation) forToday() *Validation {
 	return &today
 }
 
-// closingVerdicts says what the selected clients do. If the input passes by another API than theirs, it ends by saying so.
-func (v *Validation) closingVerdicts() (text layout.Spans) {
-	today, validity := v.forToday(), v.validityByAPI()
-	unchecked := ""
-	for _, client := range v.Clients {
-		if validity != "" && today.refusal(client) != "" { // todaysRefusals has it
-			unchecked = cmp.Or(unchecked, v.notChecked(client))
-			continue
-		}
-		text = append(text, today.tally(client, v.Count(diag.Error) > 0)...)
+// closingVerdict says what a client does with the input. It is empty if todaysRefusals says so.
+func (v *Validation) closingVerdict(client diag.Client) layout.Spans {
+	today := v.forToday()
+	if v.validityByAPI() != "" && today.refusal(client) != "" {
+		return v.outage(client)
 	}
-	if validity == "" {
-		return text
-	}
-
-	subject := "The input"
-	if len(v.Resources) == 1 && !v.hasParts() {
-		subject = "It"
-	}
-	return append(text, layout.Span{Text: fmt.Sprintf(" %s is %s%s.", subject, validity, unchecked)})
+	return joinSentences(today.tally(client, v.Count(diag.Error) > 0), v.outage(client))
 }
 
-// todaysRefusals comes before the summary of an input that passes only by another API. For any other, it returns "".
-func (v *Validation) todaysRefusals() string {
-	if v.validityByAPI() == "" {
+// validitySentence says that the input passes by another API than that of today's clients. For any other input, it returns "".
+func (v *Validation) validitySentence() string {
+	validity := v.validityByAPI()
+	switch {
+	case validity == "":
 		return ""
+	case len(v.Resources) == 1 && !v.hasParts():
+		return "It is " + validity + "."
+	}
+	return "The input is " + validity + "."
+}
+
+// todaysRefusals has a sentence for each client that refuses an input which passes only by another API.
+func (v *Validation) todaysRefusals() (sentences []string) {
+	if v.validityByAPI() == "" {
+		return nil
 	}
 
 	today := v.forToday()
-	var sentences []string
 	for _, client := range v.Clients {
 		if refusal := today.refusal(client); refusal != "" {
 			sentences = append(sentences, fmt.Sprintf("Today's %s %s%s.", report.ClientTitle(client.String()), refusal, today.lackedAPI(client)))
 		}
 	}
-	return strings.Join(sentences, " ")
+	return sentences
 }
 
 var refusalVerbs = []struct {
@@ -96,7 +93,7 @@ func (v *Validation) partsWith(client diag.Client, verdict diag.VerdictKind) str
 func (v *Validation) lackedAPI(client diag.Client) string {
 	for i := range v.Resources {
 		if r := &v.Resources[i]; r.Verdicts[client].Rule == "v2-type" && isOldVersion(r.APIVersion) {
-			return fmt.Sprintf("; it no longer has the %s API", r.APIVersion)
+			return fmt.Sprintf(", because it no longer has the %s API", r.APIVersion)
 		}
 	}
 	return ""

@@ -2,6 +2,7 @@ package validateview
 
 import (
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/view/layout"
@@ -19,7 +20,9 @@ func validationMarkdown(w io.Writer, v *Validation, o layout.Options) error {
 	sortBySeverity(findings)
 	var b strings.Builder
 	head := []layout.Block{layout.Heading{Title: "edsctl validate"}}
-	for _, text := range v.ending(findings, omitted, o) {
+	ending := v.ending(findings, omitted, o)
+	last := len(ending) - 1
+	for _, text := range slices.Concat(ending[last:], ending[:last]) { // a comment is read from the top
 		head = append(head, layout.Paragraph{Text: text})
 	}
 	b.WriteString(layout.MarkdownWriter{}.Render(head...))

@@ -16,11 +16,11 @@ func DescribePair(p workspace.Pair) string {
 	case deployment.Declared:
 		reason = fmt.Sprintf("environment %q lists both", p.Environment)
 	case deployment.Nearest:
-		reason = "neither has a nearer partner"
+		reason = "no matching file is closer to either of them"
 	case deployment.LastResort:
-		reason = "one of them would have no partner"
+		reason = "no other file matches one of them"
 	case deployment.Doubtful:
-		verb, reason = "may get", "it is the nearest pair for one of them"
+		verb, reason = "may get", "no matching file is closer to one of them"
 	}
 	return fmt.Sprintf("%s %s %s from %s, because %s", p.Asker, verb, p.Subject, p.Answer, reason)
 }

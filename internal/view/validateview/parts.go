@@ -124,11 +124,11 @@ func (v *Validation) repeatsCluster(r *validate.Resource, client diag.Client) bo
 func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout.Spans) {
 	title := report.ClientTitle(client.String())
 	byVerdict, acceptsRest := v.unaccepted(client)
-	if counts, found := byVerdict[diag.NotApplicable]; found {
-		text = layout.Plain(" There is no " + title + " result for " + phrase.And(countParts(counts, v.Coverage.Checked)) + ".")
+	if !v.lacksResults(client) {
+		delete(byVerdict, diag.NotApplicable)
 	}
 
-	lead, end := " "+title+" ", ""
+	lead, end := title+" ", ""
 	if hasErrors && len(byVerdict) == 0 {
 		lead += "still "
 	}
@@ -158,10 +158,6 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 			text = append(text, layout.Span{Text: condition})
 		}
 	}
-
-	if end != "" {
-		end = v.notChecked(client) + end
-	}
 	return append(text, layout.Span{Text: end})
 }
 
@@ -172,29 +168,12 @@ func (v *Validation) nameBootstraps(counts coverage.Counts) string {
 	return phrase.And(countParts(counts, v.Coverage.Checked))
 }
 
-func (v *Validation) unchecked(client diag.Client) []string {
-	if client == diag.GRPC {
-		return v.Coverage.UncheckedGRPC
-	}
-	return v.Coverage.Unchecked
-}
-
-const maxUncheckedNames = 4
-
-// notChecked returns the clause that limits a client's verdict, or "".
-func (v *Validation) notChecked(client diag.Client) string {
-	if len(v.unchecked(client)) == 0 {
-		return ""
-	}
-	return "; not checked: " + layout.Printable(phrase.List(v.unchecked(client), maxUncheckedNames))
-}
-
 // acceptedParts completes "Envoy accepts".
 func (v *Validation) acceptedParts(client diag.Client, acceptsAll bool) string {
 	checked := v.Coverage.Checked
 	isOneBootstrap := v.allInBootstraps() && checked[coverage.Bootstrap] == 1
 	onlyClusters := client == diag.GRPC && v.Coverage.HasSocketListeners && checked[coverage.Listener]+checked[coverage.Routes] > 0
-	hasOthersParts := v.countFor(client) < len(v.Resources)
+	hasOthersParts := slices.ContainsFunc(v.Resources, func(r validate.Resource) bool { return v.isForOtherClient(&r, client) })
 	switch {
 	case hasOthersParts && acceptsAll:
 		return "its files"

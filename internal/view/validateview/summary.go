@@ -15,24 +15,44 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// ending returns the last paragraphs of a report.
-func (v *Validation) ending(shown []*diag.Finding, omitted omissions, o layout.Options) []layout.Spans {
-	summary := v.summary(omitted)
+// ending returns the last lines of a report. The very last has the counts and the verdict, and each other fact has a line above it.
+func (v *Validation) ending(shown []*diag.Finding, omitted omissions, o layout.Options) (lines []layout.Spans) {
+	facts := v.limits()
 	if !o.HasFailed() {
-		summary = append(summary, v.missingClusters()...)
+		facts = append(facts, v.missingClusters())
 	}
-	if last := v.conclusion(shown, o); last != "" {
-		summary = append(summary, layout.Span{Text: " " + last})
+	if n := v.countFixable(); n > 0 {
+		facts = append(facts, "--fix can repair "+escape.Count(n, "finding")+".")
+	}
+	for _, fact := range slices.Concat(facts, v.howToShow(omitted), v.todaysRefusals()) {
+		lines = append(lines, layout.Plain(fact))
 	}
 
-	if refusals := v.todaysRefusals(); refusals != "" {
-		return []layout.Spans{layout.Plain(refusals), summary}
+	last := []layout.Spans{layout.Plain(v.totals(omitted))}
+	if verdicts := grouping.Map(v.Clients, v.closingVerdict); len(verdicts) > 1 {
+		lines = append(lines, verdicts...)
+	} else {
+		last = append(last, verdicts...)
 	}
-	return []layout.Spans{summary}
+	last = append(last, layout.Plain(v.validitySentence()), layout.Plain(v.conclusion(shown, o)))
+
+	return slices.DeleteFunc(append(lines, joinSentences(last...)), isBlank)
+}
+
+func isBlank(text layout.Spans) bool { return text.String() == "" }
+
+func joinSentences(sentences ...layout.Spans) (text layout.Spans) {
+	for _, sentence := range slices.DeleteFunc(sentences, isBlank) {
+		if len(text) > 0 {
+			text = append(text, layout.Span{Text: " "})
+		}
+		text = append(text, sentence...)
+	}
+	return text
 }
 
 // missingClusters says that assignments were checked without a cluster. That is expected of a single file.
-func (v *Validation) missingClusters() layout.Spans {
+func (v *Validation) missingClusters() string {
 	var names []string
 	hasCluster := false
 	for i := range v.Resources {
@@ -45,11 +65,11 @@ func (v *Validation) missingClusters() layout.Spans {
 
 	switch {
 	case v.Files < 2, len(names) == 0:
-		return nil
+		return ""
 	case hasCluster:
-		return layout.Plain(" No cluster was used for " + phrase.Names(names) + " (see --cluster).")
+		return "No cluster was used for " + phrase.Names(names) + " (see --cluster)."
 	}
-	return layout.Plain(" No cluster was used (see --cluster).")
+	return "No cluster was used (see --cluster)."
 }
 
 // conclusion keeps a report that is not clean from ending with what the clients accept. It is empty for a clean one.
@@ -66,8 +86,8 @@ func (v *Validation) conclusion(shown []*diag.Finding, o layout.Options) string 
 	return ""
 }
 
-// summary ends a report: what was checked, what was found, and what the selected clients do.
-func (v *Validation) summary(omitted omissions) layout.Spans {
+// totals says what was checked, and what was found.
+func (v *Validation) totals(omitted omissions) string {
 	counts := v.count()
 	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info] + omitted.followers[diag.Info]
 	counts[diag.Warning] -= omitted.followers[diag.Warning]
@@ -76,17 +96,7 @@ func (v *Validation) summary(omitted omissions) layout.Spans {
 	if v.past != nil {
 		found = v.foundAtEnd(counts)
 	}
-
-	text := layout.Plain(v.checked() + ": " + found + ".")
-	text = append(text, v.closingVerdicts()...)
-	for _, client := range v.Clients {
-		text = append(text, v.outage(client)...)
-	}
-
-	if n := v.countFixable(); n > 0 {
-		text = append(text, layout.Span{Text: " --fix can repair " + escape.Count(n, "finding") + "."})
-	}
-	return append(text, v.howToShow(omitted)...)
+	return v.checked() + ": " + found + "."
 }
 
 // outage says that a client fails requests, which its acceptance alone would hide.
@@ -107,20 +117,20 @@ func (v *Validation) outage(client diag.Client) layout.Spans {
 	title := report.ClientTitle(client.String())
 	switch {
 	case len(names) > 0:
-		return layout.Plain(fmt.Sprintf(" %s fails requests to %s.", title, phrase.Names(grouping.Distinct(names))))
+		return layout.Plain(fmt.Sprintf("%s fails requests to %s.", title, phrase.Names(grouping.Distinct(names))))
 	case hasOutage:
-		return layout.Plain(" " + title + " fails requests.")
+		return layout.Plain(title + " fails requests.")
 	}
 	return nil
 }
 
 // howToShow names the flags that show the omitted findings.
-func (v *Validation) howToShow(omitted omissions) (text layout.Spans) {
+func (v *Validation) howToShow(omitted omissions) (lines []string) {
 	if n := omitted.conditional[diag.Warning]; n > 0 {
-		text = append(text, layout.Span{Text: " -v shows " + escape.Count(n, "warning") + " that the missing cluster may refute."})
+		lines = append(lines, "-v shows "+escape.Count(n, "warning")+" that may not apply, depending on the cluster.")
 	}
 	if omitted.minor > 0 {
-		text = append(text, layout.Span{Text: " -v shows " + escape.Count(omitted.minor, "minor finding") + "."})
+		lines = append(lines, "-v shows "+escape.Count(omitted.minor, "minor finding")+".")
 	}
 	if omitted.otherClients > 0 && omitted.namesOthers {
 		other := "gRPC"
@@ -130,9 +140,9 @@ func (v *Validation) howToShow(omitted omissions) (text layout.Spans) {
 			other = "Envoy"
 		}
 		hidden := escape.Count(omitted.otherClients, "finding") + " about " + other
-		text = append(text, layout.Span{Text: " --client all shows " + hidden + "."})
+		lines = append(lines, "--client all shows "+hidden+".")
 	}
-	return text
+	return lines
 }
 
 func (v *Validation) countFixable() (n int) {
@@ -224,7 +234,7 @@ func (v *Validation) countVerdicts(client diag.Client, kind diag.VerdictKind) (n
 	return n
 }
 
-// tally says in a sentence or two what a client does with the resources.
+// tally says in a sentence what a client does with the resources.
 func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Spans) {
 	if v.hasParts() && v.countVerdicts(client, diag.NotApplicable) < v.countFor(client) {
 		return v.tallyParts(client, hasErrors)
@@ -239,7 +249,7 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Span
 		}
 		lead := ", "
 		if len(text) == 0 {
-			lead = " " + title + " "
+			lead = title + " "
 		}
 		if kind == diag.Accept && n == total && hasErrors {
 			lead += "still "
@@ -249,19 +259,14 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Span
 			text = append(text, layout.Span{Text: " over xDS"})
 		}
 	}
-	if len(text) > 0 {
-		text = append(text, layout.Span{Text: v.notChecked(client) + "."})
-	}
 
-	switch n := v.countVerdicts(client, diag.NotApplicable); {
-	case n > 0 && n == total:
-		text = append(text, layout.Span{Text: " There is no result for " + title + "."})
-	case n == 1:
-		text = append(text, layout.Span{Text: " The other one was not checked for " + title + "."})
-	case n > 1:
-		text = append(text, layout.Span{Text: fmt.Sprintf(" The other %d were not checked for %s.", n, title)})
+	switch {
+	case len(text) > 0:
+		return append(text, layout.Span{Text: "."})
+	case v.lacksResults(client):
+		return layout.Plain("There is no result for " + title + ".")
 	}
-	return text
+	return nil
 }
 
 // needsXDS reports whether a pass holds only if a control plane sends the resources, because Envoy cannot load their file.

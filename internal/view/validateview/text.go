@@ -79,7 +79,7 @@ type findingWriter struct {
 // message writes a paragraph. The later lines of a text of several lines are indented below it.
 func (t *findingWriter) message(indent string, text ...layout.Span) {
 	const laterIndent = 6
-	t.Paragraph(layout.Paragraph{Prefix: indent, Text: text, Hang: laterIndent - len(indent), Multiline: true, Wrap: layout.WrapOnTerminal})
+	t.Paragraph(layout.Paragraph{Prefix: indent, Text: text, Hang: max(0, laterIndent-len(indent)), Multiline: true, Wrap: layout.WrapOnTerminal})
 }
 
 // logged prepares the message that a client logs.
@@ -104,7 +104,7 @@ func (t *findingWriter) finding(f *diag.Finding) {
 		t.message(indent, layout.Span{Text: "in " + layout.Printable(resource)})
 	}
 	if f.Hint != "" {
-		t.message(indent, layout.Span{Text: "hint:", Style: layout.Bold | layout.Green}, layout.Span{Text: " " + bounded(f.Hint)})
+		t.hint(indent, f.Hint)
 	}
 	if !t.brief {
 		for _, e := range effectsOf(f) {
@@ -114,6 +114,16 @@ func (t *findingWriter) finding(f *diag.Finding) {
 	for _, c := range t.consequences[f] {
 		t.message(indent, layout.Span{Text: "resulting "}, layout.SeveritySpan(c.Severity),
 			layout.Span{Text: ": " + bounded(c.Message) + " "}, layout.RuleSpan(c.Rule))
+	}
+}
+
+// hint gives each piece of advice a line.
+func (t *findingWriter) hint(indent, text string) {
+	const label = "hint:"
+	first, further := phrase.Facts(bounded(text))
+	t.message(indent, layout.Span{Text: label, Style: layout.Bold | layout.Green}, layout.Span{Text: " " + first})
+	for _, advice := range further {
+		t.message(indent+layout.Spaces(len(label+" ")), layout.Span{Text: advice})
 	}
 }
 

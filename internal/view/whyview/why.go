@@ -95,7 +95,9 @@ func closing(causes []*diagnose.Cause) layout.Closing {
 // caveats lists what was not checked, and the notes.
 func (p *whyPage) caveats(r *diagnose.Report) {
 	for _, g := range firstOf(p, r.Unchecked, whyNotes) {
-		p.prose("", layout.Plain("not checked: "+layout.OneLine(g.What)))
+		what, further := phrase.Facts(layout.OneLine(g.What))
+		p.prose("", layout.Plain("not checked: "+what))
+		p.facts("  ", further)
 		if g.Command != "" {
 			p.Add(layout.Line("  ", "collect it with: %s", layout.OneLine(g.Command)))
 		}
@@ -116,7 +118,14 @@ func (p *whyPage) caveats(r *diagnose.Report) {
 // prose adds a paragraph whose later lines are indented beyond the evidence of a cause.
 func (p *whyPage) prose(indent string, text layout.Spans) {
 	const laterIndent = 4
-	p.Add(layout.Paragraph{Prefix: indent, Text: text, Hang: laterIndent - len(indent), Wrap: layout.WrapOnTerminal})
+	p.Add(layout.Paragraph{Prefix: indent, Text: text, Hang: max(0, laterIndent-len(indent)), Wrap: layout.WrapOnTerminal})
+}
+
+// facts gives a line to each of the facts that follow an answer.
+func (p *whyPage) facts(indent string, facts []string) {
+	for _, fact := range facts {
+		p.prose(indent, layout.Plain(fact))
+	}
 }
 
 func firstOf[T any](p *whyPage, items []T, limit int) []T {
@@ -157,11 +166,15 @@ var effectColours = map[diagnose.Effect]layout.Style{
 
 func causeHeadline(c *diagnose.Cause) layout.Spans {
 	effect := layout.Span{Text: report.Spaced(c.Effect), Style: layout.Bold | effectColours[c.Effect], Markup: layout.AsStrong}
-	return layout.Spans{effect, {Text: ": " + layout.OneLine(c.Message+workspace.EnvironmentSuffix(c.Environments)) + " "}, layout.RuleSpan(string(c.Code))}
+	answer, _ := phrase.Facts(c.Message)
+	return layout.Spans{effect, {Text: ": " + layout.OneLine(answer+workspace.EnvironmentSuffix(c.Environments)) + " "}, layout.RuleSpan(string(c.Code))}
 }
 
 func (p *whyPage) cause(c *diagnose.Cause) {
 	p.prose("", causeHeadline(c))
+	_, further := phrase.Facts(layout.OneLine(c.Message))
+	p.facts("  ", further)
+
 	shown := firstOf(p, c.Evidence, whyEvidence)
 	for _, e := range shown {
 		p.prose("  ", layout.Plain("evidence: "+layout.OneLine(layout.JoinNonEmpty(": ", report.Location(e.File, e.Line, false), e.Name, e.Value))))
@@ -169,7 +182,10 @@ func (p *whyPage) cause(c *diagnose.Cause) {
 	if len(shown) < len(c.Evidence) {
 		p.Add(layout.Line("  ", "... and more (--show-all)"))
 	}
-	p.prose("  ", layout.Spans{{Text: "fix:", Style: layout.Green}, {Text: " " + layout.OneLine(c.Fix)}})
+
+	fix, otherFixes := phrase.Facts(layout.OneLine(c.Fix))
+	p.prose("  ", layout.Spans{{Text: "fix:", Style: layout.Green}, {Text: " " + fix}})
+	p.facts("       ", otherFixes)
 	p.Add(layout.Gap{})
 }
 

@@ -65,7 +65,7 @@ func (c *Comparer) Compare() error {
 		c.dropUnrelatedNotes()
 	}
 	if slices.Sort(shared); len(shared) > 0 {
-		c.Notef(result.CodeNotCompared, "both sides refer to the same files, so no change in them can be shown: %s",
+		c.Notef(result.CodeNotCompared, "both versions refer to the same files, so no change in them can be shown: %s",
 			phrase.List(slices.Compact(shared), phrase.Many))
 	}
 	if len(renamed) > 0 && !c.Generated { // callers are not files

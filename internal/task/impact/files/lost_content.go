@@ -110,7 +110,7 @@ func (c *Comparer) reviewEmptyBase() error {
 	const text = "has no Envoy configuration, so everything counts as new"
 	u := result.Uncompared{Field: result.ReasonNotCompared, Text: text, File: f.Name, InOld: true}
 	advice := "for a new deployment, compare with " + os.DevNull
-	c.Add(u.ReviewWith(f.Name, "the old side, "+f.Name+", "+u.Text, "it was fetched or generated correctly", advice))
+	c.Add(u.ReviewWith(f.Name, "the old version, "+f.Name+", "+u.Text, "it was fetched or generated correctly", advice))
 	return nil
 }
 

@@ -94,7 +94,7 @@ func dropStatic(s, other []workspace.Assignment, isServed, otherIsServed bool) (
 	}
 
 	if len(static) > 0 {
-		reason := "they do not use EDS and the other side has only EDS assignments"
+		reason := "they do not use EDS and the other version has only EDS assignments"
 		if !onlyEDS {
 			reason = "they come from the bootstrap and not from the server"
 		}

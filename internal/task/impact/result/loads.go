@@ -69,7 +69,7 @@ const (
 	GapDNSNames     LoadGap = "a DNS name stands for an unknown number of hosts"
 	GapAssumedPods  LoadGap = "the number of Pods is assumed"
 	GapUnknownHosts LoadGap = "some requests reach no known host before or after the change"
-	GapLabels       LoadGap = "one side does not show which hosts are in its subsets"
+	GapLabels       LoadGap = "one version does not show which hosts are in its subsets"
 )
 
 const (

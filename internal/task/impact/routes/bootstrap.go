@@ -31,11 +31,11 @@ func (c *Comparer) compareBootstraps(p match.ProxyPair) {
 	switch {
 	case hasNeither || !match.IncludesEnvoy(match.ClientsOfProxies(p)):
 	case hasBoth && (c.HasServedSide() || isFullDump(c.Old.Side) != isFullDump(c.New.Side)):
-		c.Skip("one side has it only as context", "the bootstrap")
+		c.Skip("one version comes from a source that does not show all of it", "the bootstrap")
 	case hasBoth:
 		r.Changes = append(r.Changes, c.bootstrapChanges(p, before, after)...)
 	case !c.BothWhole():
-		c.Skip("only one side has it", "the bootstrap")
+		c.Skip("only one version has it", "the bootstrap")
 	case before == nil:
 		r.Changes = []diff.Change{c.Located(diff.Change{Kind: result.KindFile, Text: "added", Effect: diff.Computed}, was, now)}
 	default:

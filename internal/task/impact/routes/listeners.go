@@ -176,7 +176,7 @@ func (c *Comparer) CompareProxies() error {
 
 	if slices.Sort(skipped); len(skipped) > 0 {
 		names := phrase.List(slices.Compact(skipped), phrase.Many)
-		c.Report.Notes = append(c.Report.Notes, match.SkippedNote("only one side has their routes", names, "the routes of "+names))
+		c.Report.Notes = append(c.Report.Notes, match.SkippedNote("only one version has their routes", names, "the routes of "+names))
 	}
 	return nil
 }
