@@ -15,7 +15,7 @@ FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
-RACE ?= ./internal/cli ./internal/engine/diff ./internal/read/document ./pkg/edscheck ./internal/read/input ./pkg/validate ./internal/engine/xds/... \
+RACE ?= ./internal/cli ./internal/traffic/diff ./internal/text/document ./pkg/edscheck ./internal/files/input ./pkg/validate ./internal/live/xds/... \
 	$(addprefix ./internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering load/revision) \
 	$(addprefix ./internal/,cmdutil/console cmdutil/connect command/serve) \
 	$(addprefix ./internal/,load/source load/workspace task/diagnose load/drift task/impact/... task/monitor task/reload task/scenario)
@@ -28,9 +28,9 @@ GO_TEST = GOGC=$${GOGC:-400} GOMEMLIMIT=$${GOMEMLIMIT:-4GiB} $(GO) test -vet=off
 # A pattern for -skip that matches no test. The flag is part of the key of a cached result, so the result depends on these inputs too.
 OUTSIDE_INPUTS = ^inputs-$(shell sh .ci/test-inputs)$$
 # The packages whose tests must kill 85% of the mutants.
-MUTATE ?= internal/engine/diff internal/engine/lb/grpc \
+MUTATE ?= internal/traffic/diff internal/traffic/lb/grpc \
 	$(addprefix internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
-	$(addprefix internal/task/impact/,result side match measure clusters routes files gate) \
+	$(addprefix internal/task/diff/impact/,result side match measure clusters routes files gate) \
 	$(addprefix internal/,task/rewrite engine/hostload)
 
 .PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-advice conformance-yaml conformance-kustomize e2e e2e-istio
@@ -54,7 +54,7 @@ test:
 # The changed packages, and the three that test whole commands and reports. Linking the tests of all packages would take minutes.
 # Many tests of internal/cli wait for servers, so more of them run at once than there are cores.
 test-short:
-	$(GO_TEST) -short -parallel 8 -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./internal/view ./cmd/edsctl ./internal/cli
+	$(GO_TEST) -short -parallel 8 -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./internal/report ./cmd/edsctl ./internal/cli
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio
@@ -152,7 +152,7 @@ conformance: build
 	$(GO) run ./conformance/config -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(CONFIGFLAGS) || failed=1; \
 	$(GO) run ./conformance/traffic -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(TRAFFICFLAGS) || failed=1; \
 	$(GO) run ./conformance/gate -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(GATEFLAGS) || failed=1; \
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./internal/engine/xds ./internal/engine/xds/serve || failed=1; \
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./internal/live/xds ./internal/task/serve/server || failed=1; \
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -tags e2e -run '^Test(Guide|StartUp|Outage)' ./conformance/e2e || failed=1; \
 	$(MAKE) conformance-advice || failed=1; \
 	$(MAKE) conformance-yaml || failed=1; \
@@ -162,13 +162,13 @@ conformance: build
 # Envoy runs the clusters that result from following the advice of why and validate.
 conformance-advice:
 	sh conformance/install $(ENVOY_VERSION)
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -run '^TestEnvoy' ./internal/task/diagnose
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -run '^TestEnvoy' ./internal/task/why/diagnose
 
 # The YAML parser alone: MUTANTS mutated documents, and as many random texts.
 MUTANTS ?= 5000
 conformance-yaml:
 	sh conformance/install $(ENVOY_VERSION)
-	$(GO) test -count=1 -v -run '^TestEnvoyMutants$$' ./internal/read/document -envoy $(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy -envoy-random $(MUTANTS)
+	$(GO) test -count=1 -v -run '^TestEnvoyMutants$$' ./internal/text/document -envoy $(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy -envoy-random $(MUTANTS)
 
 # The ConfigMaps and Secrets of generated kustomizations. Needs micromamba.
 conformance-kustomize:

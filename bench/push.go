@@ -15,11 +15,11 @@ import (
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/resource/v3"
-	"github.com/envoyproxy/go-control-plane/pkg/server/v3"
+	serverv3 "github.com/envoyproxy/go-control-plane/pkg/server/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/edsctl/edsctl/internal/engine/xds/serve"
+	"github.com/edsctl/edsctl/internal/task/serve/server"
 )
 
 const (
@@ -119,8 +119,8 @@ func subscribe(ctx context.Context, addr string, got chan<- string) error {
 }
 
 func edsctlPusher(ctx context.Context) (pusher, error) {
-	s := serve.New(serve.Options{Log: func(serve.Event) {}})
-	set := func(m *endpointv3.ClusterLoadAssignment) error { return s.Set([]serve.Assignment{{Message: m}}) }
+	s := server.New(server.Options{Log: func(server.Event) {}})
+	set := func(m *endpointv3.ClusterLoadAssignment) error { return s.Set([]server.Assignment{{Message: m}}) }
 	lis, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return pusher{}, err
@@ -145,7 +145,7 @@ func barePusher(ctx context.Context) (pusher, error) {
 		return pusher{}, err
 	}
 	srv := grpc.NewServer()
-	endpointservice.RegisterEndpointDiscoveryServiceServer(srv, server.NewServer(ctx, snapshots, nil))
+	endpointservice.RegisterEndpointDiscoveryServiceServer(srv, serverv3.NewServer(ctx, snapshots, nil))
 	context.AfterFunc(ctx, srv.Stop)
 	go func() { _ = srv.Serve(lis) }()
 	return pusher{lis.Addr().String(), set}, set(endpoints("a", 1))

@@ -2,7 +2,7 @@ package main
 
 import "encoding/json"
 
-// protocol is the version of the messages below. internal/load/istio/protocol.go declares the same ones for edsctl.
+// protocol is the version of the messages below. internal/project/istio/protocol.go declares the same ones for edsctl.
 // Each version only adds to the one before, so older requests are answered too.
 const protocol = 2
 

@@ -14,15 +14,15 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/edsctl/edsctl/internal/check/lint"
 	"github.com/edsctl/edsctl/internal/cli"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 const (
 	rulePages     = "../../docs/rules"
-	generatedRule = "<!-- Generated from internal/engine/lint and testdata/lint by make docs. -->\n"
+	generatedRule = "<!-- Generated from internal/check/lint and testdata/lint by make docs. -->\n"
 )
 
 // checkRulePage compares the page of a rule with its source: the registry, the explanation, the inputs and what validate says about

@@ -16,9 +16,9 @@ func TestReleasedCodes(t *testing.T) {
 	t.Parallel()
 	var lines []string
 	for command, dirs := range map[string][]string{
-		"why":    {"internal/task/diagnose"},
-		"status": {"internal/load/drift", "internal/read/admindump", "internal/read/delivery"},
-		"diff":   {"internal/engine/diff", "internal/task/impact/gate", "internal/task/impact/result"},
+		"why":    {"internal/task/why/diagnose"},
+		"status": {"internal/task/status/drift", "internal/admin/admindump", "internal/admin/delivery"},
+		"diff":   {"internal/traffic/diff", "internal/task/diff/gate", "internal/task/diff/result"},
 	} {
 		for _, dir := range dirs {
 			for _, constant := range typedStringConstants(t, filepath.Join("../..", dir)) {

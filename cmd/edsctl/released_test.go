@@ -180,17 +180,17 @@ func TestReleasedJSONTags(t *testing.T) {
 	var lines []string
 	sources := os.DirFS("../..")
 	for output, patterns := range map[string]string{
-		"events": "internal/view/eventview/*.go internal/task/reload/source.go", "diff": "internal/view/diffview/*.go",
-		"validate":  "internal/view/validateview/*.go internal/view/report/json.go",
-		"recording": "internal/engine/xds/record*.go", "version": "internal/cli/version.go",
-		"simulate": "internal/view/simulateview/*.go", "rules": "internal/view/rulesview/*.go",
-		"status":   "internal/load/drift/report*.go internal/model/observation/*.go",
-		"reason":   "internal/load/drift/reason*.go internal/read/admindump/fact.go",
-		"load":     "internal/engine/hostload/*.go internal/task/impact/result/loads.go",
-		"delivery": "internal/read/delivery/delivery.go",
-		"baseline": "internal/engine/baseline/*.go",
-		"why":      "internal/task/diagnose/report*.go",
-		"gate":     "internal/task/impact/gate/*.go internal/task/impact/result/reason.go",
+		"events": "internal/task/fetch/eventview/*.go internal/task/serve/reload/source.go", "diff": "internal/task/diff/diffview/*.go",
+		"validate":  "internal/report/findings/*.go internal/report/json.go",
+		"recording": "internal/live/xds/record*.go", "version": "internal/cli/version.go",
+		"simulate": "internal/task/simulate/simulateview/*.go", "rules": "internal/command/rulesview/*.go",
+		"status":   "internal/task/status/drift/report*.go internal/traffic/observation/*.go",
+		"reason":   "internal/task/status/drift/reason*.go internal/admin/admindump/fact.go",
+		"load":     "internal/traffic/hostload/*.go internal/task/diff/result/loads.go",
+		"delivery": "internal/admin/delivery/delivery.go",
+		"baseline": "internal/check/baseline/*.go",
+		"why":      "internal/task/why/diagnose/report*.go",
+		"gate":     "internal/task/diff/gate/*.go internal/task/diff/result/reason.go",
 	} {
 		var files []string
 		for pattern := range strings.FieldsSeq(patterns) {

@@ -14,10 +14,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edsctl/edsctl/internal/check/lint"
 	"github.com/edsctl/edsctl/internal/cli"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/lint"
-	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/files/settings"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -114,7 +114,7 @@ func (in lintInput) validate(t *testing.T) []finding {
 			return ""
 		},
 	}
-	if _, err := os.Stat(filepath.Join(in.path(), config.ProjectFile)); err == nil { // it applies only to the working directory
+	if _, err := os.Stat(filepath.Join(in.path(), settings.ProjectFile)); err == nil { // it applies only to the working directory
 		cmd := exec.CommandContext(t.Context(), "edsctl", "validate", "--output", "json")
 		cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = in.path(), []string{}, &stdout, &stderr
 		_ = cmd.Run() // a bad input fails, and any other failure leaves no JSON
@@ -225,7 +225,7 @@ func checkExplanation(t *testing.T, rule *lint.Rule) {
 // TestRuleExplanations: each rule has an explanation, and there are no others.
 func TestRuleExplanations(t *testing.T) {
 	t.Parallel()
-	entries, err := os.ReadDir("../../internal/engine/lint/explain")
+	entries, err := os.ReadDir("../../internal/check/lint/explain")
 	if err != nil {
 		t.Fatal(err)
 	}

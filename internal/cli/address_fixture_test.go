@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
 )
 
 // traffic is what test servers have received: a line for each stream or HTTP request, with its headers.

@@ -12,11 +12,11 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/dev/testcache"
-	"github.com/edsctl/edsctl/internal/read/admindump"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
 )
 
 var ruleInBrackets = regexp.MustCompile(`\[([a-z-]+)\]`)

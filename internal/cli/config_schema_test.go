@@ -12,14 +12,14 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/check/lint"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/dev/testcache"
-	"github.com/edsctl/edsctl/internal/engine/lint"
-	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/files/settings"
 )
 
-// configSchema is the JSON Schema (2020-12) of .edsctl.yaml, published as docs/edsctl-config.schema.json. internal/read/config reads what it describes.
+// configSchema is the JSON Schema (2020-12) of .edsctl.yaml, published as docs/edsctl-config.schema.json. internal/files/settings reads what it describes.
 func configSchema(root *cobra.Command) map[string]any {
 	object := func(properties map[string]any) map[string]any {
 		return map[string]any{"type": []string{"object", "null"}, "additionalProperties": false, "properties": properties}
@@ -51,7 +51,7 @@ func configSchema(root *cobra.Command) map[string]any {
 	override["type"], override["required"] = "object", []string{"paths"}
 	environment := object(map[string]any{
 		"paths":  describe("its files, directories and globs; a later one replaces the resources of an earlier one", ref("globs")),
-		"flags":  describe("its limits and its client", flags(config.EnvironmentFlags())),
+		"flags":  describe("its limits and its client", flags(settings.EnvironmentFlags())),
 		"assert": ref("assert"),
 		"render": describe("the command that prints its configuration; it runs only with --allow-render", map[string]any{"type": "string", "minLength": 1}),
 	})
@@ -136,7 +136,7 @@ func TestConfigSchemaAgreesWithReader(t *testing.T) {
 				t.Fatal(err)
 			}
 			schemaErr := schema.Validate(value)
-			_, readErr := config.Parse(file, data, known)
+			_, readErr := settings.Parse(file, data, known)
 			if !strings.HasPrefix(filepath.Base(file), "bad-") {
 				if schemaErr != nil || readErr != nil {
 					t.Errorf("schema: %v; reader: %v", schemaErr, readErr)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/diff/result"
 )
 
 // service is a cluster with its hosts and its route. Each has an EDS file of its own, so that its edits concern no other.

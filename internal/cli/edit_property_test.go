@@ -15,7 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/traffic/diff"
 )
 
 var syncCases = flag.Int("sync-cases", 40, "cases of TestSyncPassesTheGate and TestEditWarnsWhenTheGateObjects")

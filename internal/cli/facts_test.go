@@ -15,8 +15,8 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/dev/testcache"
-	"github.com/edsctl/edsctl/internal/read/admindump"
 )
 
 // plantedFacts are the reasons for what was done to the Envoys (1.40.2) whose pages are in testdata/proxies.

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/xds"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 // TestFetchVersions fetches an assignment under each spelling of its type: every output of it, and of its recording, is an

@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 )
 
 // withRunHints gives the errors of a command those hints that depend on its flags.

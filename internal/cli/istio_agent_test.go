@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/served"
+	"github.com/edsctl/edsctl/internal/traffic/served"
 )
 
 const agentCluster = "outbound|80||cart"

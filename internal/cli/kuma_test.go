@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/served"
+	"github.com/edsctl/edsctl/internal/traffic/served"
 )
 
 const kumaNode = `{id: edsctl, cluster: edge, metadata: {dataplane.proxyType: dataplane, dataplane.resource: '{"name": "edsctl"}'}}`

@@ -9,7 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
 )
 
 // explainLiveArguments makes a command that reads only files say so when it is given an address.

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/internal/engine/xds"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 // recordResponses saves a recording that has one response for each set.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/view/eventview"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 )
 
 // recordingOf fetches a good assignment, a, and a bad one, bad, and returns the recording and the server.

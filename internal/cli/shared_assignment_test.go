@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/xds"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 const twinCluster = `

@@ -25,8 +25,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/edsctl/edsctl/internal/engine/served"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/traffic/served"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

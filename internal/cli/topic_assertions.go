@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/engine/expression"
+	"github.com/edsctl/edsctl/internal/check/expression"
 )
 
 const assertionRecipes = `Conditions for simulate --assert and watch --until, where X is a host in quotes, such as "192.0.2.1":

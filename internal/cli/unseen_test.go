@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/served"
+	"github.com/edsctl/edsctl/internal/traffic/served"
 )
 
 // expectGate runs the strict gate with a wait that is not on the command line.

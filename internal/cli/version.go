@@ -16,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/model/grpclib"
-	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

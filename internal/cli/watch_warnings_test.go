@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/dev/testcache"
-	"github.com/edsctl/edsctl/internal/engine/xds"
+	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

@@ -16,8 +16,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 // TestFetchDuplicateName fetches a response with one name twice: both clients take it, Envoy the first copy.

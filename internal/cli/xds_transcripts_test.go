@@ -30,8 +30,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/dev/testcache"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/task/monitor"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -70,7 +70,7 @@ func TestTranscriptsOnTheWire(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		if skip.MatchString(name) {
-			continue // several streams at a time, waits of 15 s, or no gRPC: internal/engine/xds compares those without a wire
+			continue // several streams at a time, waits of 15 s, or no gRPC: internal/live/xds compares those without a wire
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -11,7 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/lazy"
-	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/text/decode"
 )
 
 // plausibleURL is a type URL: an Any must have one for bytes to be taken for a response.

@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/read/decode"
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/text/decode"
+	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

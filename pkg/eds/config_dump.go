@@ -8,8 +8,8 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
 )
 
 // The lists of a ClustersConfigDump and of an EndpointsConfigDump. Warming clusters come last, since an active cluster of

@@ -6,8 +6,8 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
 )
 
 // infersDelivery reports whether only the content can tell how the input reaches Envoy: no flag says so, and no config

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/lazy"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/internal/read/k8s"
-	"github.com/edsctl/edsctl/internal/read/skim"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/k8s"
+	"github.com/edsctl/edsctl/internal/text/skim"
 )
 
 // lastAppliedKey is the annotation in which kubectl keeps a copy of an object, possibly an outdated one.

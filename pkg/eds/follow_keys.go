@@ -7,9 +7,9 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/k8s"
 )
 
 // This file follows a path to a key of a ConfigMap.

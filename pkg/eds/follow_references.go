@@ -6,8 +6,8 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/xdsfile"
-	"github.com/edsctl/edsctl/internal/read/decode"
-	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/text/decode"
+	"github.com/edsctl/edsctl/internal/text/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

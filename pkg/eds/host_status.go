@@ -6,10 +6,10 @@ import (
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 
-	"github.com/edsctl/edsctl/internal/read/decode"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/internal/read/hoststatus"
+	"github.com/edsctl/edsctl/internal/admin/hoststatus"
+	"github.com/edsctl/edsctl/internal/text/decode"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

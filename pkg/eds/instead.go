@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

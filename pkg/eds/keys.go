@@ -4,8 +4,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/k8s"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -1,6 +1,6 @@
 package eds
 
-import "github.com/edsctl/edsctl/internal/read/admindump"
+import "github.com/edsctl/edsctl/internal/admin/admindump"
 
 // Kind is what a Resource represents.
 type Kind uint8

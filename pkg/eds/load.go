@@ -6,12 +6,12 @@ import (
 	"errors"
 	"path/filepath"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/read/admindump"
-	"github.com/edsctl/edsctl/internal/read/decode"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/placeholder"
-	"github.com/edsctl/edsctl/internal/read/textpb"
+	"github.com/edsctl/edsctl/internal/text/decode"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/placeholder"
+	"github.com/edsctl/edsctl/internal/text/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

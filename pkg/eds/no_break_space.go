@@ -3,7 +3,7 @@ package eds
 import (
 	"errors"
 
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -3,9 +3,9 @@ package eds
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
+	"github.com/edsctl/edsctl/internal/admin/hoststatus"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/read/admindump"
-	"github.com/edsctl/edsctl/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -5,10 +5,10 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/stage"
-	"github.com/edsctl/edsctl/internal/read/decode"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/internal/read/textpb"
+	"github.com/edsctl/edsctl/internal/text/decode"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

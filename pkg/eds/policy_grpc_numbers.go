@@ -5,7 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/text/document"
 )
 
 // GRPCPolicy is GRPCPolicy of the cluster's message. Envoy reads fractions and large integers in the YAML of a Struct as

@@ -12,10 +12,10 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/internal/read/admindump"
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/internal/read/hoststatus"
+	"github.com/edsctl/edsctl/internal/admin/admindump"
+	"github.com/edsctl/edsctl/internal/admin/hoststatus"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -3,8 +3,8 @@ package eds
 import (
 	"sync"
 
-	"github.com/edsctl/edsctl/internal/read/decode"
-	"github.com/edsctl/edsctl/internal/read/redact"
+	"github.com/edsctl/edsctl/internal/text/decode"
+	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

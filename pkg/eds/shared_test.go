@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/text/document"
 )
 
 func TestLoadersShareOnlyWhatIsEqual(t *testing.T) {

@@ -3,9 +3,9 @@ package eds
 import (
 	"iter"
 
-	"github.com/edsctl/edsctl/internal/read/document"
-	"github.com/edsctl/edsctl/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/internal/read/textpb"
+	"github.com/edsctl/edsctl/internal/text/document"
+	"github.com/edsctl/edsctl/internal/text/envoyjson"
+	"github.com/edsctl/edsctl/internal/text/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

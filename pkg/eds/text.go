@@ -14,8 +14,8 @@ import (
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/stage"
-	"github.com/edsctl/edsctl/internal/read/decode"
-	"github.com/edsctl/edsctl/internal/read/textpb"
+	"github.com/edsctl/edsctl/internal/text/decode"
+	"github.com/edsctl/edsctl/internal/text/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -8,7 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 
-	"github.com/edsctl/edsctl/internal/engine/xds/serve"
+	"github.com/edsctl/edsctl/internal/task/serve/server"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/edscheck"
 )
@@ -29,7 +29,7 @@ func TestAsDocumented(t *testing.T) {
 		t.Errorf("the verdict of today's Envoy has the rule %q, want drop-overloads-multiple", rule)
 	}
 
-	unweighted := serve.Assignment{Message: cla}.ServedCluster()
+	unweighted := server.Assignment{Message: cla}.ServedCluster()
 	for cluster, want := range map[*clusterv3.Cluster]float64{nil: 0.15, unweighted: 0.1} {
 		result, err := edscheck.Simulate(cla, edscheck.Options{AsDocumented: true, Cluster: cluster})
 		if err != nil {

@@ -19,10 +19,10 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/escape"
-	"github.com/edsctl/edsctl/internal/engine/labelshare"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/read/redact"
+	"github.com/edsctl/edsctl/internal/text/redact"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -171,7 +171,7 @@ func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *
 		return nil, err
 	}
 	if result.Accepted() || options.Force {
-		result.Labels = labelshare.Of(result)
+		result.Labels = shares.Of(result)
 		return result, nil
 	}
 

@@ -1,7 +1,7 @@
 package edscheck
 
 import (
-	"github.com/edsctl/edsctl/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/internal/check/obstacle"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"

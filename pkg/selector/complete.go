@@ -7,7 +7,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/internal/read/redact"
+	"github.com/edsctl/edsctl/internal/text/redact"
 )
 
 // Complete returns the ways to finish the last term of a selector with what the assignments contain, in sorted order.

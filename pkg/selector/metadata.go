@@ -7,7 +7,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/internal/read/redact"
+	"github.com/edsctl/edsctl/internal/text/redact"
 )
 
 // metadataIs tells whether the filter metadata has a value at path. Namespaces contain dots themselves (envoy.lb), so

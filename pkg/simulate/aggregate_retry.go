@@ -3,8 +3,8 @@ package simulate
 import (
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
-	"github.com/edsctl/edsctl/internal/engine/retry"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/retry"
 )
 
 // retryAcrossMembers computes the attempts of requests to an aggregate cluster, each of which picks a priority again. It

@@ -5,9 +5,9 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
-	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
 	"github.com/edsctl/edsctl/internal/model/grpclib"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/grpc"
 )
 
 // arrival is a share of the requests that reach a cluster in the same way. The zero value stands for HTTP requests that

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 const shareRounding = 1e-9

@@ -8,11 +8,11 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

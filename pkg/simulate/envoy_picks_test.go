@@ -18,8 +18,8 @@ import (
 	ringhashv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/ring_hash/v3"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/engine/lb"
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 // pickScenario is one of envoy-hash-picks/picks.yaml.

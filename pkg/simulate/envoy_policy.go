@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/engine/lb"
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 func envoyHash(h *policy.HashConfig) envoy.Hash {

@@ -3,7 +3,7 @@ package simulate
 import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 // fillEnvoy writes the outcome of Envoy's model into a result.

@@ -9,11 +9,11 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/internal/engine/lb"
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
-	"github.com/edsctl/edsctl/internal/engine/retry"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/retry"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 // healthChecking is how a cluster checks the health of its endpoints itself.

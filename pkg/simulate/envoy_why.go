@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 // envoyExplainer says in one line where an endpoint's share comes from. There may be very many endpoints: the words are

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 // envoyZoneAware puts the state of zone-aware routing into words: what was counted, and what would be needed. The mode is

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/traffic/lb/grpc"
 )
 
 // grpcSteps are gRPC's decisions in its order, with the numbers put in.

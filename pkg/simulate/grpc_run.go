@@ -6,10 +6,10 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
-	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
 	"github.com/edsctl/edsctl/internal/model/grpclib"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/grpc"
 )
 
 // grpc runs gRPC's model.

@@ -1,12 +1,13 @@
 package simulate
 
 import (
+	"strings"
+
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/model/custombuild"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"strings"
 )
 
 // noteShape names the state of a running proxy and what the form of the input does not show, where that could change the shares.

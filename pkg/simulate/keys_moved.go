@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/engine/lb"
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
-	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/grpc"
 )
 
 // KeysMoved returns the fraction of all request hashes for which r and other pick different endpoints. It is exact if

@@ -1,7 +1,7 @@
 package simulate
 
 import (
-	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
 )
 
 // HasPick tells whether the policy sends a request hash to an endpoint, so that Pick has an answer.

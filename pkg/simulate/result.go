@@ -5,7 +5,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/traffic/labelindex"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )

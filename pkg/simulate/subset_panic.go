@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 )
 
 // noteSubsetPanic explains a panic that the counts of a Priority do not, because those are of the whole cluster.

@@ -17,9 +17,9 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/internal/engine/lb"
-	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
 	"github.com/edsctl/edsctl/internal/model/grpclib"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
+	"github.com/edsctl/edsctl/internal/traffic/lb/grpc"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/selector"

@@ -1,7 +1,7 @@
 package validate
 
 import (
-	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/check/lint"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

@@ -6,8 +6,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/stage"
-	"github.com/edsctl/edsctl/internal/engine/lint"
-	"github.com/edsctl/edsctl/internal/read/redact"
+	"github.com/edsctl/edsctl/internal/check/lint"
+	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )

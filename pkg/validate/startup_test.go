@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/dev/startupcases"
-	"github.com/edsctl/edsctl/internal/model/plan"
+	"github.com/edsctl/edsctl/internal/project/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"

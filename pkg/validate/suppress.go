@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/engine/lint"
-	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/check/lint"
+	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

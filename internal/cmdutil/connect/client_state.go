@@ -3,10 +3,10 @@ package connect
 import (
 	"fmt"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/live/source"
 )
 
 // KeptHosts names the hosts that an Envoy still uses although EDS has removed them.

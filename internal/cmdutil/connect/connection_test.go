@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
 
+	"github.com/edsctl/edsctl/internal/base/connfail"
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/engine/connfail"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 // serveNoStreams starts a gRPC server without TLS, which fails the test if it receives a stream.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/xds"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 // credentialReader reads certificates, keys and tokens. Those of a bootstrap often exist only where the proxy runs, so their

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/load/kube"
+	"github.com/edsctl/edsctl/internal/live/kube"
 )
 
 // KubeFlags select the cluster that k8s:// refers to.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
-	"github.com/edsctl/edsctl/internal/engine/certname"
-	"github.com/edsctl/edsctl/internal/engine/xds"
+	"github.com/edsctl/edsctl/internal/live/certname"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 func (f *Flags) defaultNodeID() string {

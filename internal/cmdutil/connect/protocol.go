@@ -7,8 +7,8 @@ import (
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
 )
 
 // chooseProtocol applies the preset, the bootstrap and a REST URL to the protocol in o, and returns what they leave open.

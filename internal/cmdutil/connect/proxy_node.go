@@ -13,10 +13,10 @@ import (
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/internal/model/subscription"
-	"github.com/edsctl/edsctl/internal/read/redact"
+	"github.com/edsctl/edsctl/internal/text/redact"
 )
 
 // ProxyNode is the node of the proxy that a run reads beside a server.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/drift"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/task/status/drift"
 )
 
 // ControlPlane returns the server that proxies are compared with. label begins an error in its address.

@@ -9,11 +9,11 @@ import (
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/task/monitor"
-	"github.com/edsctl/edsctl/internal/view/eventview"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 )
 
 // Remarks are what a run says about itself on standard error.
@@ -74,14 +74,14 @@ func (r *Remarks) Event(ev *xds.Event) {
 }
 
 // Findings prints a validation. failure is the error with which it ends the run, or nil.
-func (r *Remarks) Findings(v *validateview.Validation, failOn string, failure error) {
+func (r *Remarks) Findings(v *findings.Validation, failOn string, failure error) {
 	options := r.options
 	if failure != nil {
 		options.Outcome = &outcome.Run{Failure: failure.Error()}
 	}
 	options.FailOn = failOn
 	options.Verbose = r.Verbose > 0
-	if err := v.Write(r.Out, validateview.Formats()[0], options); err != nil {
+	if err := v.Write(r.Out, findings.Formats()[0], options); err != nil {
 		r.Note(err.Error())
 	}
 }

@@ -8,12 +8,12 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/edsctl/edsctl/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/read/checkout"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/redact"
+	"github.com/edsctl/edsctl/internal/files/atomicfile"
+	"github.com/edsctl/edsctl/internal/files/checkout"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/text/redact"
 )
 
 // Env is the world around a run: streams and environment. Commands use it instead of package os.
@@ -35,7 +35,7 @@ type Env struct {
 type Process struct {
 	*Env
 
-	ProjectConfig, UserConfig func() (*config.File, error)
+	ProjectConfig, UserConfig func() (*settings.File, error)
 	Root                      *cobra.Command  // has the flag --color
 	Scope                     *checkout.Scope // of the files that are written
 	Sweeper                   *atomicfile.Sweeper

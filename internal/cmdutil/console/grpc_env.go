@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/files/input"
 )
 
 // ClientGetenv is the environment of the clients that are predicted: in it GRPC_XDS_BOOTSTRAP_CONFIG has the text of the

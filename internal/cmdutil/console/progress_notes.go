@@ -3,7 +3,7 @@ package console
 import (
 	"fmt"
 
-	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/internal/report/layout"
 )
 
 // HintAtSilence tells a person at a terminal what a server has not answered, so that they need not wait for the timeout.

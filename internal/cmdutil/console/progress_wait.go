@@ -7,7 +7,7 @@ import (
 
 	"github.com/schollz/progressbar/v3"
 
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
 )
 
 // Countdown shows on a terminal how much of a time limit has passed, until the result is called.

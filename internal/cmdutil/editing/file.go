@@ -7,13 +7,13 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/redact"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
-	"github.com/edsctl/edsctl/internal/view/editview"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/edit/editview"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -81,8 +81,8 @@ func (t *OpenFile) PrintReport(r *rewrite.Report, verbose bool) {
 }
 
 // PrintFindings prints findings in the new contents of the file, each with its source line.
-func (t *OpenFile) PrintFindings(w io.Writer, findings []diag.Finding, data []byte) {
+func (t *OpenFile) PrintFindings(w io.Writer, found []diag.Finding, data []byte) {
 	var lines redact.Lines
 	lines.Add(t.Name, data)
-	_ = validateview.Findings(w, t.InSource(findings, data), lines.Line, layout.Options{Width: t.Env.Width(w)}) // as for any other message
+	_ = findings.Findings(w, t.InSource(found, data), lines.Line, layout.Options{Width: t.Env.Width(w)}) // as for any other message
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/author"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/read/hostlist"
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/task/edit/author"
+	"github.com/edsctl/edsctl/internal/text/hostlist"
 )
 
 // ListOptions are the flags with which create and sync read a list of hosts.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/read/hostfield"
-	"github.com/edsctl/edsctl/internal/read/hostlist"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/text/hostfield"
+	"github.com/edsctl/edsctl/internal/text/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
-	"github.com/edsctl/edsctl/internal/load/referrer"
+	"github.com/edsctl/edsctl/internal/task/edit/referrer"
 )
 
 // FindReaders returns what would use an output file if that had some content. Standard output has none.

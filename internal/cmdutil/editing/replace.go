@@ -10,9 +10,9 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/author"
-	"github.com/edsctl/edsctl/internal/read/hostlist"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/task/edit/author"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/text/hostlist"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/selector"
 )

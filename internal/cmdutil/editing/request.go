@@ -13,9 +13,9 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/hostfield"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/text/hostfield"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

@@ -3,7 +3,7 @@ package editing
 import (
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
 )
 
 // IsReversed reports whether the arguments of a checked verb are invalid, but would be valid in reverse order.

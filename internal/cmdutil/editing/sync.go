@@ -15,10 +15,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/hostload"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/traffic/hostload"
 )
 
 // syncFlags are the flags of edit that only sync uses.
@@ -37,7 +37,7 @@ func (o *syncOptions) bind(cmd *cobra.Command) {
 }
 
 // loadLimit returns --max-load if it is explicit, and otherwise the lowest limit among the environments of a file.
-func (r *Request) loadLimit(environments []config.Environment) float64 {
+func (r *Request) loadLimit(environments []settings.Environment) float64 {
 	general := hostload.DefaultLimit
 	if r.Flags.sync.maxLoad.IsSet {
 		general = r.Flags.sync.maxLoad.Factor
@@ -46,7 +46,7 @@ func (r *Request) loadLimit(environments []config.Environment) float64 {
 	if len(environments) == 0 || flagset.IsExplicit(r.Cmd.Flags().Lookup("max-load")) {
 		return general
 	}
-	return slices.Min(grouping.Map(environments, func(e config.Environment) float64 {
+	return slices.Min(grouping.Map(environments, func(e settings.Environment) float64 {
 		var own flagset.LoadFlag
 		if own.Set(e.Flags["max-load"].Text()) != nil { // it has none
 			return general

@@ -8,8 +8,8 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/load/istio"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/project/istio"
 )
 
 // The exit codes. The texts are those of "edsctl help exit-codes" and docs/reference/settings.md.

@@ -3,7 +3,7 @@ package fileflags
 import (
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 )
 
 func TestExcludeGlobs(t *testing.T) {

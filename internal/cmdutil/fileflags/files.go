@@ -11,12 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/internal/check/standing"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/standing"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 )
 
 // Files are the flags that say which files are read; a profile says how each is read.
@@ -58,7 +58,7 @@ func (o *Files) bindReading(cmd *cobra.Command) {
 // Excluded returns the test for the globs of --exclude. They work as they would in a project file in the working directory,
 // or in the root directory if they are absolute.
 func (o *Files) Excluded() func(name string) bool {
-	var settings []*config.File
+	var globs []*settings.File
 	for _, glob := range o.exclude {
 		dir := workspace.AbsPath(".")
 		if filepath.IsAbs(glob) {
@@ -68,10 +68,10 @@ func (o *Files) Excluded() func(name string) bool {
 		} else if strings.HasPrefix(glob, "./") {
 			glob = glob[1:] // the slash keeps it from matching at any depth
 		}
-		settings = append(settings, &config.File{Dir: filepath.ToSlash(dir), Exclude: []string{glob}})
+		globs = append(globs, &settings.File{Dir: filepath.ToSlash(dir), Exclude: []string{glob}})
 	}
 	return func(name string) bool {
-		return slices.ContainsFunc(settings, func(f *config.File) bool { return f.Excluded(name) })
+		return slices.ContainsFunc(globs, func(f *settings.File) bool { return f.Excluded(name) })
 	}
 }
 

@@ -17,8 +17,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -120,7 +120,7 @@ func PathFlags() (names []string) {
 
 // With returns the profile for one file: the overrides of the project's file in their order, where neither the command
 // line nor the environment gave the flag a value. Rules given by flag stay on top of those of the overrides.
-func (p Profile) With(overrides []config.Override, flags *pflag.FlagSet, flagRules map[string]diag.Severity) (Profile, error) {
+func (p Profile) With(overrides []settings.Override, flags *pflag.FlagSet, flagRules map[string]diag.Severity) (Profile, error) {
 	if len(overrides) == 0 {
 		return p, nil
 	}

@@ -17,13 +17,13 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/load/revision"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/checkout"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/gittree"
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/files/checkout"
+	"github.com/edsctl/edsctl/internal/files/gittree"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/project/rendering"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/task/diff/revision"
 )
 
 // renderingOptions are the commands whose outputs are inputs.
@@ -58,16 +58,16 @@ func (o *renderingOptions) BindRender(cmd *cobra.Command) {
 	flagset.NoEnv(cmd.Flags(), "render") // a repository must not choose a program to run
 
 	o.cmd = cmd
-	cmd.Flags().VarPF(&o.consent, config.ConsentFlag, "", "trust the checkout, and run its render commands").NoOptDefVal = "true"
-	flagset.NoProject(cmd.Flags(), config.ConsentFlag)
+	cmd.Flags().VarPF(&o.consent, settings.ConsentFlag, "", "trust the checkout, and run its render commands").NoOptDefVal = "true"
+	flagset.NoProject(cmd.Flags(), settings.ConsentFlag)
 }
 
 // CommandsFor returns those of --render, and those of the environments that some paths select. It fails if there are any of the
-// latter, and they are not allowed. settings may be nil.
-func (o *renderingOptions) CommandsFor(settings *config.File, paths []string) ([]rendering.Command, error) {
+// latter, and they are not allowed. project may be nil.
+func (o *renderingOptions) CommandsFor(project *settings.File, paths []string) ([]rendering.Command, error) {
 	commands := slices.Clone(o.Commands)
-	var selected []config.Environment
-	for _, e := range settings.Declared() {
+	var selected []settings.Environment
+	for _, e := range project.Declared() {
 		isTyped := slices.ContainsFunc(o.Commands, func(c rendering.Command) bool { return c.Environment == e.Name })
 		if e.Render == "" || isTyped {
 			continue
@@ -77,23 +77,23 @@ func (o *renderingOptions) CommandsFor(settings *config.File, paths []string) ([
 		if err != nil {
 			return nil, exit.Usagef("%s: %w", e.RenderWhere, err)
 		}
-		c.Dir = pathTo(settings.Dir)
-		if CoversProject(settings, paths) || overlap(paths, c.Paths()) {
+		c.Dir = pathTo(project.Dir)
+		if CoversProject(project, paths) || overlap(paths, c.Paths()) {
 			commands = append(commands, c)
 			selected = append(selected, e)
 		}
 	}
-	return commands, o.checkConsent(settings, selected)
+	return commands, o.checkConsent(project, selected)
 }
 
 // checkConsent fails unless the commands of some environments may run.
-func (o *renderingOptions) checkConsent(settings *config.File, selected []config.Environment) error {
+func (o *renderingOptions) checkConsent(project *settings.File, selected []settings.Environment) error {
 	if len(selected) == 0 || o.consent == (consent{isGiven: true}) {
 		return nil
 	}
 
 	advice := "if you trust this checkout to run programs, add --allow-render; otherwise name only other paths"
-	var trusted *config.File
+	var trusted *settings.File
 	if name := o.consent.revision; name != "" {
 		var err error
 		if trusted, err = o.settingsIn(name); err != nil {
@@ -104,7 +104,7 @@ func (o *renderingOptions) checkConsent(settings *config.File, selected []config
 
 	var refused []error
 	for _, e := range selected {
-		if trusted.CommandOf(e.Name) != e.Render || workspace.AbsPath(trusted.Dir) != workspace.AbsPath(settings.Dir) {
+		if trusted.CommandOf(e.Name) != e.Render || workspace.AbsPath(trusted.Dir) != workspace.AbsPath(project.Dir) {
 			refused = append(refused, fmt.Errorf("%s: environment %q is rendered by the command %q", e.RenderWhere, e.Name, e.Render))
 		}
 	}
@@ -116,13 +116,13 @@ func (o *renderingOptions) checkConsent(settings *config.File, selected []config
 }
 
 // settingsIn returns those of a git revision, or nil if it has none.
-func (o *renderingOptions) settingsIn(name string) (*config.File, error) {
+func (o *renderingOptions) settingsIn(name string) (*settings.File, error) {
 	tree, err := OpenRevision(o.cmd.Context(), name, input.Disk(nil))
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = tree.Close() }() // it only reads
-	return revision.Project(o.cmd.Context(), tree, name, func() config.Known { return ProjectSettings(o.cmd.Root()) })
+	return revision.Project(o.cmd.Context(), tree, name, func() settings.Known { return ProjectSettings(o.cmd.Root()) })
 }
 
 // OpenRevision is gittree.Open with the exit code of its error.
@@ -144,7 +144,7 @@ func pathTo(dir string) string {
 }
 
 // CoversProject reports whether one of some paths is the directory of the settings, or one above it. settings may be nil.
-func CoversProject(settings *config.File, paths []string) bool {
+func CoversProject(settings *settings.File, paths []string) bool {
 	var scope checkout.Scope
 	return settings != nil && slices.ContainsFunc(paths, func(name string) bool {
 		return checkout.Contains(scope.RealPath(name), scope.RealPath(filepath.FromSlash(settings.Dir)))

@@ -6,16 +6,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/assertion"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/project/rendering"
+	"github.com/edsctl/edsctl/internal/task/diff/gate"
 )
 
 // ProjectSettings says what a project's file may have, for the commands below root.
-func ProjectSettings(root *cobra.Command) config.Known {
-	return config.Known{
+func ProjectSettings(root *cobra.Command) settings.Known {
+	return settings.Known{
 		Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: PathFlags(),
 		CheckFlag: checkEnvironmentFlag, CheckCondition: assertion.CheckStanding,
 		CheckCommand: func(environment, command string) error {

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/placeholder"
-	"github.com/edsctl/edsctl/internal/read/plaintext"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/text/placeholder"
+	"github.com/edsctl/edsctl/internal/text/plaintext"
 )
 
 // variableOptions are the flags that fill in the placeholders of templates.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/files/input"
 )
 
 // The limits of files: with a token, certificates or a key, and with a bootstrap.

@@ -7,8 +7,8 @@ import (
 	"os"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/plaintext"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/text/plaintext"
 )
 
 // ReadNamed reads a file, or standard input for "-".

@@ -13,9 +13,9 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/view/simulateview"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/task/simulate/simulateview"
 )
 
 // originAnnotation tells where the value of a flag came from.
@@ -74,14 +74,14 @@ func FillFlags(cmd *cobra.Command, env *console.Process) error {
 	return errors.Join(errs...)
 }
 
-func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project, user *config.File) error {
+func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project, user *settings.File) error {
 	if value := env.Getenv(EnvName(f.Name)); value != "" {
 		setOrigin(f, fromEnv)
 		return setFlag(f, EnvName(f.Name), splitValue(f, value))
 	}
 	for _, file := range []struct {
 		origin string
-		config *config.File
+		config *settings.File
 	}{{fromProject, project}, {fromUser, user}} {
 		if setting, ok := file.config.Flag(f.Name); ok {
 			if file.origin == fromProject && !hasProject(f) {
@@ -106,7 +106,7 @@ func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project,
 // IgnoredSetting names the variable or setting that would turn on a boolean flag if it were not marked with NoEnv, or returns "".
 func IgnoredSetting(env *console.Process, flag string) string {
 	where, value := EnvName(flag), env.Getenv(EnvName(flag))
-	for _, read := range []func() (*config.File, error){env.ProjectConfig, env.UserConfig} {
+	for _, read := range []func() (*settings.File, error){env.ProjectConfig, env.UserConfig} {
 		file, _ := read() // FillFlags has reported an error
 		if setting, ok := file.Flag(flag); ok && value == "" {
 			where, value = setting.Where, strings.Join(setting.Values, ",")
@@ -209,6 +209,6 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 func isOtherCommandsFormat(f *pflag.Flag, value string) bool {
 	format, _, _ := SplitTarget(value)
 	_, here := OneOf(format, f.Annotations[ValuesAnnotation])
-	_, anywhere := OneOf(format, slices.Concat(validateview.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
+	_, anywhere := OneOf(format, slices.Concat(findings.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
 	return here != nil && anywhere == nil
 }

@@ -10,16 +10,16 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/checkout"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/gittree"
-	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/files/checkout"
+	"github.com/edsctl/edsctl/internal/files/gittree"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 )
 
 // settingPaths returns the values of a setting in the project file, with its paths made relative to the working
 // directory. The file may come from a stranger, so it cannot name files outside its checkout, except Envoy configuration.
-func settingPaths(ctx context.Context, flag string, setting config.Setting) ([]string, error) {
+func settingPaths(ctx context.Context, flag string, setting settings.Setting) ([]string, error) {
 	resolve := func(name string) string {
 		if name == "" || name == "-" || filepath.IsAbs(name) {
 			return name
@@ -48,7 +48,7 @@ func settingPaths(ctx context.Context, flag string, setting config.Setting) ([]s
 func outsideFile(ctx context.Context, projectDir, arg string, allowEnvoyConfig bool) string {
 	var scope checkout.Scope
 	scope.Add(projectDir)
-	root := scope.Of(path.Join(projectDir, config.ProjectFile))
+	root := scope.Of(path.Join(projectDir, settings.ProjectFile))
 	files, _ := gittree.Find(ctx, []string{arg}, input.Options{}) // the command reports what is missing
 	for _, f := range files {
 		if checkout.Contains(root, scope.Anywhere(f.Name).Path) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
 )
 
 // HeldServer is a control plane that waits for the other sources, because a proxy among them decides as whom it is asked.

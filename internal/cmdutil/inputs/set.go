@@ -11,10 +11,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/load/istio"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/unsaved"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/files/unsaved"
+	"github.com/edsctl/edsctl/internal/project/istio"
+	"github.com/edsctl/edsctl/internal/project/rendering"
 )
 
 // Request says what a command wants of its inputs, beyond what the shared flags say.

@@ -12,10 +12,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/load/istio"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/task/fleet"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/project/istio"
+	"github.com/edsctl/edsctl/internal/project/rendering"
+	"github.com/edsctl/edsctl/internal/task/simulate/fleet"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/lazy"
-	"github.com/edsctl/edsctl/internal/engine/author/convert"
+	"github.com/edsctl/edsctl/internal/task/edit/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/lazy"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/text/placeholder"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/report/findings"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -13,7 +13,7 @@ import (
 const FailNever = "never"
 
 // FailOn is ValidationFailure for a command that prints its findings on standard error.
-func FailOn(v *validateview.Validation, threshold string) error {
+func FailOn(v *findings.Validation, threshold string) error {
 	if ValidationFailure(v, threshold) != "" {
 		return exit.FindingsError()
 	}
@@ -22,7 +22,7 @@ func FailOn(v *validateview.Validation, threshold string) error {
 
 // ValidationFailure counts the findings at or above the threshold. It is empty if there are none. Verdicts do not count,
 // because each follows from a finding, which the user may have turned off or put in a baseline.
-func ValidationFailure(v *validateview.Validation, threshold string) string {
+func ValidationFailure(v *findings.Validation, threshold string) string {
 	if threshold == FailNever {
 		return ""
 	}

@@ -16,10 +16,10 @@ import (
 	"github.com/edsctl/edsctl/internal/base/fserror"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/textedit"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/redact"
-	"github.com/edsctl/edsctl/internal/view/editview"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/task/edit/editview"
+	"github.com/edsctl/edsctl/internal/text/redact"
+	"github.com/edsctl/edsctl/internal/text/textedit"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

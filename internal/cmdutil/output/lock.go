@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/read/checkout"
+	"github.com/edsctl/edsctl/internal/files/atomicfile"
+	"github.com/edsctl/edsctl/internal/files/checkout"
 )
 
 // LockFile keeps other edsctl processes from rewriting a file, and removes what a killed one left beside it.

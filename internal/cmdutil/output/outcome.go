@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/read/redact"
-	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/text/redact"
 )
 
 // Outcome collects how a run ends. A command completes it before WriteReports, and returns what exit makes of it.

@@ -8,10 +8,10 @@ import (
 	"os"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/read/checkout"
+	"github.com/edsctl/edsctl/internal/files/atomicfile"
+	"github.com/edsctl/edsctl/internal/files/checkout"
 )
 
 // Destination returns the place of an output file. A link that came with a repository must not redirect it.

@@ -15,7 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/author/convert"
+	"github.com/edsctl/edsctl/internal/task/edit/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

@@ -8,10 +8,10 @@ import (
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/check/assertion"
+	"github.com/edsctl/edsctl/internal/check/expression"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/assertion"
-	"github.com/edsctl/edsctl/internal/engine/expression"
 )
 
 // CompileAssertions compiles the expressions of a flag, and refuses those with a mistake, which could hold by accident.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/traffic/route"
 )
 
 // RouteFlags are the flags that make a simulation start at a listener instead of a cluster.

@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/engine/author"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/task/edit/author"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

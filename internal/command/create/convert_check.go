@@ -10,8 +10,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/author/convert"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/task/edit/convert"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/read/hostlist"
+	"github.com/edsctl/edsctl/internal/text/hostlist"
 )
 
 // isFile reports whether a word that was given as a host names a file or standard input.

@@ -13,11 +13,11 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
-	"github.com/edsctl/edsctl/internal/load/revision"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/gittree"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/task/impact/match"
+	"github.com/edsctl/edsctl/internal/files/gittree"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/task/diff/match"
+	"github.com/edsctl/edsctl/internal/task/diff/revision"
 )
 
 // revisionSides compares the base revision with the working tree.
@@ -89,7 +89,7 @@ func (o *diffOptions) openRevision(cmd *cobra.Command, env *console.Process) (*g
 		return nil, fmt.Errorf("--base: %w", err)
 	}
 
-	env.ProjectConfig = sync.OnceValues(func() (*config.File, error) {
+	env.ProjectConfig = sync.OnceValues(func() (*settings.File, error) {
 		return revision.Project(cmd.Context(), base, o.base, o.known)
 	})
 	return base, nil

@@ -17,19 +17,19 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/internal/load/istio"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/gittree"
-	"github.com/edsctl/edsctl/internal/read/redact"
-	"github.com/edsctl/edsctl/internal/task/impact"
-	"github.com/edsctl/edsctl/internal/task/impact/match"
-	"github.com/edsctl/edsctl/internal/task/impact/result"
-	"github.com/edsctl/edsctl/internal/task/impact/side"
-	"github.com/edsctl/edsctl/internal/view/diffview"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/report"
+	"github.com/edsctl/edsctl/internal/files/gittree"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/project/istio"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/report"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/diff/diffview"
+	"github.com/edsctl/edsctl/internal/task/diff/impact"
+	"github.com/edsctl/edsctl/internal/task/diff/match"
+	"github.com/edsctl/edsctl/internal/task/diff/result"
+	"github.com/edsctl/edsctl/internal/task/diff/side"
+	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -48,7 +48,7 @@ type diffOptions struct {
 	outputs             []output.Target
 	localityWeighted    bool
 	base                string
-	known               func() config.Known // what settings may have
+	known               func() settings.Known // what settings may have
 }
 
 func NewCommand(env *console.Process) *cobra.Command {
@@ -111,7 +111,7 @@ review, unless --max-shift allows them.`,
 			return run.outcome.Exit(runDiff(cmd.Context(), env, run))
 		},
 	}
-	o.known = func() config.Known { return fileflags.ProjectSettings(cmd.Root()) }
+	o.known = func() settings.Known { return fileflags.ProjectSettings(cmd.Root()) }
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the git revision `REV` with the result of merging the working tree into it")
 	flagset.NoEnv(cmd.Flags(), "base")
 	flagset.EnumVar(cmd, &o.scope, "scope", scopeAll, []string{scopeAll, scopeAssignments}, "what to compare; assignments includes their clusters and the routes' choice of cluster")

@@ -11,11 +11,11 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/load/revision"
-	"github.com/edsctl/edsctl/internal/task/impact"
-	"github.com/edsctl/edsctl/internal/task/impact/gate"
-	"github.com/edsctl/edsctl/internal/task/impact/result"
-	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/internal/task/diff/gate"
+	"github.com/edsctl/edsctl/internal/task/diff/impact"
+	"github.com/edsctl/edsctl/internal/task/diff/result"
+	"github.com/edsctl/edsctl/internal/task/diff/revision"
+	"github.com/edsctl/edsctl/internal/task/diff/side"
 )
 
 // environmentLimits are what an environment asks of the gate, and what it gets.

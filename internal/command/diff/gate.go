@@ -10,8 +10,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/internal/task/impact/gate"
-	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/diff/gate"
+	"github.com/edsctl/edsctl/internal/task/diff/result"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

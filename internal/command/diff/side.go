@@ -16,18 +16,18 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/load/revision"
-	"github.com/edsctl/edsctl/internal/load/routing"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/checkout"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/gittree"
-	"github.com/edsctl/edsctl/internal/task/impact"
-	"github.com/edsctl/edsctl/internal/task/impact/files"
-	"github.com/edsctl/edsctl/internal/task/impact/match"
-	"github.com/edsctl/edsctl/internal/task/impact/result"
-	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/internal/files/checkout"
+	"github.com/edsctl/edsctl/internal/files/gittree"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/project/rendering"
+	"github.com/edsctl/edsctl/internal/project/routing"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/task/diff/files"
+	"github.com/edsctl/edsctl/internal/task/diff/impact"
+	"github.com/edsctl/edsctl/internal/task/diff/match"
+	"github.com/edsctl/edsctl/internal/task/diff/result"
+	"github.com/edsctl/edsctl/internal/task/diff/revision"
+	"github.com/edsctl/edsctl/internal/task/diff/side"
 )
 
 // diffSide says how to load one side.
@@ -100,7 +100,7 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputs.Set, args [
 
 // commandsIn returns the commands for two arguments. Those of the environments count if both are directories, and one is the
 // project's. Each then runs in both.
-func (o *diffOptions) commandsIn(settings *config.File, sides [2]diffSide) ([]rendering.Command, error) {
+func (o *diffOptions) commandsIn(settings *settings.File, sides [2]diffSide) ([]rendering.Command, error) {
 	isProject := func(s diffSide) bool {
 		return settings != nil && workspace.AbsPath(s.name) == workspace.AbsPath(settings.Dir)
 	}
@@ -163,7 +163,7 @@ func (o *diffOptions) placeSides(ctx context.Context, sides *[2]diffSide) error 
 		if !sides[0].whole || !sides[1].whole {
 			break
 		}
-		own, err := config.Load(filepath.Join(s.name, config.ProjectFile), o.known)
+		own, err := settings.Load(filepath.Join(s.name, settings.ProjectFile), o.known)
 		if err != nil {
 			return exit.UsageError(err)
 		}

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/view/diffview"
-	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/internal/project/rendering"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/diff/diffview"
 )
 
 // drawsIdleHosts reports whether an output has diagrams, which also show the hosts that get none of a route's requests.

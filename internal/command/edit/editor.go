@@ -21,7 +21,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
 )
 
 // remark begins the lines that edit puts at the top of the copy in the editor and takes out again.

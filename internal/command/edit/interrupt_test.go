@@ -8,7 +8,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing/editingtest"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

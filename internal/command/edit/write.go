@@ -6,12 +6,12 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/internal/files/atomicfile"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

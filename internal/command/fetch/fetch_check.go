@@ -13,10 +13,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/task/monitor"
-	"github.com/edsctl/edsctl/internal/view/eventview"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -46,15 +46,15 @@ func (c *xdsCheck) checker(env *console.Process, o *xds.Options) *monitor.Checke
 	return check
 }
 
-func validationOf(check *monitor.Checker) *validateview.Validation {
-	return &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients, Coverage: check.Coverage()}
+func validationOf(check *monitor.Checker) *findings.Validation {
+	return &findings.Validation{Report: check.Report(), Clients: check.Options.Clients, Coverage: check.Coverage()}
 }
 
 func hasVerdict(check *monitor.Checker) bool { return !check.Off && check.Rejection() == nil }
 
 // reportOn prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
 // for those that reach --fail-on.
-func (c *xdsCheck) reportOn(v *validateview.Validation, say *connect.Remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
+func (c *xdsCheck) reportOn(v *findings.Validation, say *connect.Remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
 	failed := output.FailOn(v, c.failOn)
 	if reason := check.Rejection(); reason != nil && c.failOn != output.FailNever {
 		failed = exit.WithCode(exit.Findings, fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, eventview.Reason(reason.Error())))

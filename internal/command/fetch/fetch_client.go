@@ -9,19 +9,19 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/internal/model/coverage"
-	"github.com/edsctl/edsctl/internal/read/admindump"
-	"github.com/edsctl/edsctl/internal/view/eventview"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -153,7 +153,7 @@ func (r *fetchRun) checkHeld(c *source.Client, s *source.Snapshot, needsVerdict,
 		r.say.Note("this client has accepted the assignments, so their errors count as warnings")
 	}
 	if hasState || isOverruled {
-		v = validateview.WithoutEnding(v)
+		v = findings.WithoutEnding(v)
 	}
 	return r.reportOn(v, r.say, check, least, needsVerdict)
 }

@@ -6,10 +6,10 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/author/convert"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/view/eventview"
-	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/edit/convert"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/read/checkout"
-	"github.com/edsctl/edsctl/internal/task/monitor"
+	"github.com/edsctl/edsctl/internal/files/checkout"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 )
 
 // serverRecording records the events of a server. The header of a run says how to read them, so it begins a new run if the

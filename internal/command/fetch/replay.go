@@ -20,10 +20,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/task/monitor"
-	"github.com/edsctl/edsctl/internal/view/eventview"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/check/expression"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/engine/expression"
-	"github.com/edsctl/edsctl/internal/task/monitor"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 )
 
 // blindSpotWarnings says, once for each kind, that the figures of a watch leave something out. It refuses to wait for a

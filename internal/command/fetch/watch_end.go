@@ -15,7 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/internal/task/monitor"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 )
 
 // end returns the result of a watch that did not break down. cause is why its context has ended, or nil if the watch ended itself.

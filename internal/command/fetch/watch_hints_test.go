@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/read/delivery"
+	"github.com/edsctl/edsctl/internal/admin/delivery"
+	"github.com/edsctl/edsctl/internal/live/source"
 )
 
 func TestStallAfterAWrongTypeAddsOnlyTheRemedy(t *testing.T) {

@@ -8,18 +8,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/internal/admin/delivery"
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/check/lint"
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/lint"
-	"github.com/edsctl/edsctl/internal/engine/xds"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/read/delivery"
-	"github.com/edsctl/edsctl/internal/task/monitor"
-	"github.com/edsctl/edsctl/internal/view/eventview"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/report"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/report"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -53,8 +53,8 @@ type watchOutput struct {
 func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {
 	if format != "ndjson" || w.Replayed { // replay counts them
 		w.SelectWarnings = func(r *validate.Report) []*diag.Finding {
-			v := &validateview.Validation{Report: *r, Clients: w.Checker.Options.Clients}
-			return validateview.ShownWarnings(v, layout.Options{Verbose: verbose > 0})
+			v := &findings.Validation{Report: *r, Clients: w.Checker.Options.Clients}
+			return findings.ShownWarnings(v, layout.Options{Verbose: verbose > 0})
 		}
 	}
 

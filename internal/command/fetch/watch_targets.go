@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/edsctl/edsctl/internal/check/obstacle"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/obstacle"
-	"github.com/edsctl/edsctl/internal/engine/served"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/task/monitor"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
+	"github.com/edsctl/edsctl/internal/traffic/served"
 )
 
 // resolveTargets finds the assignments of gRPC targets, and warns of what makes their calls fail. With --until, it waits until

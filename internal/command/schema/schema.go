@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/author/jsonschema"
+	"github.com/edsctl/edsctl/internal/task/edit/jsonschema"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

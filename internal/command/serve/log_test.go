@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/engine/xds/serve"
-	"github.com/edsctl/edsctl/internal/task/reload"
-	"github.com/edsctl/edsctl/internal/view/eventview"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
+	"github.com/edsctl/edsctl/internal/task/serve/reload"
+	"github.com/edsctl/edsctl/internal/task/serve/server"
 )
 
 type fullDisk struct{}
@@ -22,7 +22,7 @@ func TestServeFullStandardOutput(t *testing.T) {
 	var stderr strings.Builder
 	log := &serveLog{env: console.NewProcess(&console.Env{Stdout: fullDisk{}, Stderr: &stderr}), format: "ndjson"}
 	log.state(eventview.ServeState{Change: reload.Change{Served: []string{"a"}}})
-	log.event(serve.Event{})
+	log.event(server.Event{})
 	if err := log.failed(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("ends with %v", err)
 	}

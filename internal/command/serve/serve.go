@@ -22,12 +22,12 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/xds/serve"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/plaintext"
-	"github.com/edsctl/edsctl/internal/task/reload"
-	"github.com/edsctl/edsctl/internal/view/eventview"
-	"github.com/edsctl/edsctl/internal/view/layout"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
+	"github.com/edsctl/edsctl/internal/task/serve/reload"
+	"github.com/edsctl/edsctl/internal/task/serve/server"
+	"github.com/edsctl/edsctl/internal/text/plaintext"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -82,9 +82,9 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 		return err
 	}
 	show := &serveLog{env: env, format: o.output, options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout)}}
-	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
-	var files *serve.FileWatch
-	config := reload.Config{Workspace: o.OpenFiles(cmd, env).FlagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
+	srv := server.New(server.Options{TLS: cfg, Log: show.event})
+	var files *server.FileWatch
+	config := reload.Config{Workspace: o.OpenFiles(cmd, env).FlagConfig(), Paths: args, Force: o.force, Publish: srv.SetPartial}
 	profileFor, err := o.ClientOverrides(cmd, env)
 	if err != nil {
 		return err
@@ -103,7 +103,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 	defer console.SurviveClosedPipes()()
 	// The watch begins before the files are read, so that no change falls in between.
 	if !o.noWatch {
-		if files, err = serve.WatchFiles(source.Watched); err != nil {
+		if files, err = server.WatchFiles(source.Watched); err != nil {
 			return err
 		}
 		defer func() { _ = files.Close() }()
@@ -144,7 +144,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 			printNotes(env, reloaded.Notes)
 		})
 	})
-	err = server.Serve(ctx, lis)
+	err = srv.Serve(ctx, lis)
 	cancel()
 	waitForWatcher()
 	return errors.Join(err, watchErr, show.failed())
@@ -235,7 +235,7 @@ type serveLog struct {
 	err     error // the first of writing
 }
 
-func (l *serveLog) event(ev serve.Event) {
+func (l *serveLog) event(ev server.Event) {
 	l.write(func() error { return eventview.ServeEvent(l.env.Stdout, l.format, &ev, l.options) })
 }
 

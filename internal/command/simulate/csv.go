@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/check/obstacle"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/obstacle"
-	"github.com/edsctl/edsctl/internal/read/redact"
-	"github.com/edsctl/edsctl/internal/view/eventview"
+	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
+	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

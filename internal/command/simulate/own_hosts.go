@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/labelindex"
-	"github.com/edsctl/edsctl/internal/task/scenario"
+	"github.com/edsctl/edsctl/internal/task/simulate/scenario"
+	"github.com/edsctl/edsctl/internal/traffic/labelindex"
 )
 
 // manyRoutes is more than a report shows in detail unless it is asked to.

@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/simulateview"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/simulate/simulateview"
 )
 
 // plotFormat is the format that the suffix of a file asks for.

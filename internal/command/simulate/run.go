@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
@@ -15,9 +16,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/internal/engine/assertion"
-	"github.com/edsctl/edsctl/internal/engine/lb"
-	"github.com/edsctl/edsctl/internal/task/scenario"
+	"github.com/edsctl/edsctl/internal/task/simulate/scenario"
+	"github.com/edsctl/edsctl/internal/traffic/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

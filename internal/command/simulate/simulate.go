@@ -8,8 +8,8 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/internal/task/scenario"
-	"github.com/edsctl/edsctl/internal/view/simulateview"
+	"github.com/edsctl/edsctl/internal/task/simulate/scenario"
+	"github.com/edsctl/edsctl/internal/task/simulate/simulateview"
 )
 
 type simulateOptions struct {

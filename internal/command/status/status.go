@@ -18,10 +18,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/load/drift"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/statusview"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/status/drift"
+	"github.com/edsctl/edsctl/internal/task/status/statusview"
 )
 
 type statusOptions struct {

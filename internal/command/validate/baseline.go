@@ -9,13 +9,13 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/check/baseline"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/baseline"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/files/input"
+	"github.com/edsctl/edsctl/internal/report/findings"
 )
 
 type baselineOptions struct {
@@ -30,7 +30,7 @@ func (o *baselineOptions) bind(cmd *cobra.Command) {
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.
 func (o *baselineOptions) apply(
-	ctx context.Context, env *console.Process, result *validateview.Validation, source baseline.Source, complete, quiet bool,
+	ctx context.Context, env *console.Process, result *findings.Validation, source baseline.Source, complete, quiet bool,
 ) error {
 	if o.writeTo != "" && !complete {
 		console.PrintLine(env.Stderr, "note: %s was not written, because this run is incomplete", o.writeTo)

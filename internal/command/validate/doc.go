@@ -1,3 +1,3 @@
-// Package validate has the flags, help and run function of edsctl validate. The rules are in internal/engine/lint, and the verdicts in
+// Package validate has the flags, help and run function of edsctl validate. The rules are in internal/check/lint, and the verdicts in
 // pkg/validate.
 package validate

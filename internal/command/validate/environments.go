@@ -5,13 +5,13 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
-	"github.com/edsctl/edsctl/internal/load/workspace"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/read/gittree"
+	"github.com/edsctl/edsctl/internal/files/gittree"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 )
 
 // assertionScope tells whether the run sees every assignment of the project. It names the environments that --fix leaves out.
-func (o *validateOptions) assertionScope(cmd *cobra.Command, env *console.Process, settings *config.File, args []string) workspace.AssertionScope {
+func (o *validateOptions) assertionScope(cmd *cobra.Command, env *console.Process, settings *settings.File, args []string) workspace.AssertionScope {
 	if !fileflags.CoversProject(settings, args) {
 		return workspace.SelectedAssertions
 	}

@@ -12,23 +12,23 @@ import (
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/suggest"
+	"github.com/edsctl/edsctl/internal/check/assertion"
+	"github.com/edsctl/edsctl/internal/check/baseline"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/engine/assertion"
-	"github.com/edsctl/edsctl/internal/engine/baseline"
-	"github.com/edsctl/edsctl/internal/load/istio"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/model/coverage"
-	"github.com/edsctl/edsctl/internal/read/input"
-	"github.com/edsctl/edsctl/internal/read/redact"
-	"github.com/edsctl/edsctl/internal/task/rewrite"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/project/istio"
+	"github.com/edsctl/edsctl/internal/project/rendering"
+	"github.com/edsctl/edsctl/internal/project/workspace"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -90,7 +90,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.Profile.Bind(cmd)
 	inputs.BindNodeFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file or glob with the clusters and their routes")
-	output.TargetsVar(cmd, &o.outputs, validateview.Formats())
+	output.TargetsVar(cmd, &o.outputs, findings.Formats())
 	flagset.EnumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", output.FailNever}, "exit 1 for findings of this severity or higher")
 	o.MaxFindings = cmd.Flags().Uint("max-findings", fileflags.DefaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
 	flagset.ListVar(cmd.Flags(), &o.RuleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
@@ -223,7 +223,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	if !r.fix && len(r.inputs.Live) == 0 {
 		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(paths), rendering.IsName), checked.Findings)
 	}
-	result := &validateview.Validation{
+	result := &findings.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
 		Clients: checked.Clients, Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
 		AssumedDirectory: env.AssumedDirectory && len(r.Commands) == 0, HasBareFile: checked.HasBareFile,
@@ -276,13 +276,13 @@ func (r *validateRun) listPairs(env *console.Process, checked *workspace.Validat
 		return
 	}
 	for _, p := range checked.Pairs() {
-		console.PrintLine(env.Stderr, "linked: %s", validateview.DescribePair(p))
+		console.PrintLine(env.Stderr, "linked: %s", findings.DescribePair(p))
 	}
 }
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
 // without findings for a pass.
-func (r *validateRun) reportGaps(ctx context.Context, env *console.Process, result *validateview.Validation, checked *workspace.Validation) error {
+func (r *validateRun) reportGaps(ctx context.Context, env *console.Process, result *findings.Validation, checked *workspace.Validation) error {
 	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t output.Target) bool {
 		return t.Format == "text" || t.Format == "json"
 	})
@@ -291,7 +291,7 @@ func (r *validateRun) reportGaps(ctx context.Context, env *console.Process, resu
 
 // report writes the result to the targets.
 func (r *validateRun) report(
-	ctx context.Context, env *console.Process, targets []output.Target, result *validateview.Validation, checked *workspace.Validation,
+	ctx context.Context, env *console.Process, targets []output.Target, result *findings.Validation, checked *workspace.Validation,
 ) error {
 	if slices.ContainsFunc(targets, func(t output.Target) bool { return t.Format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
@@ -317,7 +317,7 @@ func (r *validateRun) report(
 
 // foundNone is the error of a run that found no assignment: it must not look like success. Findings that say why there
 // is none are enough.
-func foundNone(v *validateview.Validation) error {
+func foundNone(v *findings.Validation) error {
 	for i := range v.Resources {
 		if !v.Resources[i].Absent || v.Resources[i].Cluster != nil || v.Resources[i].Kind != "" {
 			return nil

@@ -6,14 +6,14 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/load/rendering"
-	"github.com/edsctl/edsctl/internal/view/layout"
-	"github.com/edsctl/edsctl/internal/view/validateview"
+	"github.com/edsctl/edsctl/internal/project/rendering"
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // reportWriter returns the writer of a validation. Its summary advises --fix only if the run could have that flag.
-func (r *validateRun) reportWriter(v *validateview.Validation) func(io.Writer, string, layout.Options) error {
+func (r *validateRun) reportWriter(v *findings.Validation) func(io.Writer, string, layout.Options) error {
 	return func(w io.Writer, format string, options layout.Options) error {
 		shown := *v
 		if format != "junit" { // there, each assignment is a test that fails on its own
@@ -30,7 +30,7 @@ func (r *validateRun) reportWriter(v *validateview.Validation) func(io.Writer, s
 }
 
 // withOrigins returns the writer of a validation. For annotations, it moves the findings in renderings to their sources.
-func withOrigins(v *validateview.Validation, outputs rendering.Outputs) func(io.Writer, string, layout.Options) error {
+func withOrigins(v *findings.Validation, outputs rendering.Outputs) func(io.Writer, string, layout.Options) error {
 	return func(w io.Writer, format string, o layout.Options) error {
 		if !output.AnnotatesFiles(format) || len(outputs) == 0 {
 			return v.Write(w, format, o)

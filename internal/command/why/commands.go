@@ -7,8 +7,8 @@ import (
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/task/diagnose"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/task/why/diagnose"
 )
 
 // addAccessFlags gives the commands that read a live source again the flags with which this run has reached it.

@@ -9,9 +9,9 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/read/config"
-	"github.com/edsctl/edsctl/internal/task/diagnose"
+	"github.com/edsctl/edsctl/internal/files/settings"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/task/why/diagnose"
 )
 
 func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
@@ -23,7 +23,7 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 	if err := flags.Parse([]string{"--context", "prod", "--header", "x-token: hunter2x"}); err != nil {
 		t.Fatal(err)
 	}
-	noFile := func() (*config.File, error) { return nil, nil }
+	noFile := func() (*settings.File, error) { return nil, nil }
 	if err := flagset.FillFlags(cmd, &console.Process{ProjectConfig: noFile, UserConfig: noFile}); err != nil {
 		t.Fatal(err)
 	}

@@ -7,10 +7,10 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
-	"github.com/edsctl/edsctl/internal/load/drift"
-	"github.com/edsctl/edsctl/internal/load/istio"
-	"github.com/edsctl/edsctl/internal/load/source"
-	"github.com/edsctl/edsctl/internal/task/diagnose"
+	"github.com/edsctl/edsctl/internal/live/source"
+	"github.com/edsctl/edsctl/internal/project/istio"
+	"github.com/edsctl/edsctl/internal/task/status/drift"
+	"github.com/edsctl/edsctl/internal/task/why/diagnose"
 )
 
 // readInputs reads the live sources. Beside a proxy, a control plane is read later, because it must be asked as

@@ -22,27 +22,27 @@ var codeTables = []struct{ title, intro, dir, block string }{
 			"  a FAIL if it loses session affinity. If the input does not show whether the cluster's routes have a `hash_policy`, there may be\n" +
 			"  no affinity to lose, so the change gets only a REVIEW.\n" +
 			"- For a [new warning](gate.md#new-warnings), the kind is the id of its rule.",
-		dir:   "internal/task/impact/result",
+		dir:   "internal/task/diff/result",
 		block: "The kinds of reasons.",
 	},
 	{
 		title: "why",
 		intro: "The [causes](diagnosis.md#causes) that `why` finds. A mistake in the configuration has the id of its\n" +
 			"[rule](../rules/README.md) instead.",
-		dir:   "internal/task/diagnose",
+		dir:   "internal/task/why/diagnose",
 		block: "The codes.",
 	},
 	{
 		title: "status",
 		intro: "The reasons for [the state of a proxy](diagnosis.md#the-state-of-a-proxy). Each begins with the state that it leads to.",
-		dir:   "internal/load/drift",
+		dir:   "internal/task/status/drift",
 		block: "The codes.",
 	},
 	{
 		title: "Missing updates",
 		intro: "The `explanation` that `why` and `status` give for [an update that did not arrive](../guide/control-planes.md#my-update-did-not-arrive).\n" +
 			"To find it, edsctl opens a *new stream* to the control plane as the proxy's node, and compares the answer with what the proxy holds.",
-		dir:   "internal/read/delivery",
+		dir:   "internal/admin/delivery",
 		block: "The codes.",
 	},
 	{
@@ -51,7 +51,7 @@ var codeTables = []struct{ title, intro, dir, block string }{
 			"seconds. When the watch ends, edsctl also reports those for which it has waited at least one second. A warning about the server\n" +
 			"appears once in a run, except that `emptied` can follow each reconnection.\n\n" +
 			"In JSON, the field `event` is `warning` unless the table gives another value.",
-		dir:   "internal/task/monitor",
+		dir:   "internal/task/fetch/monitor",
 		block: "The codes.",
 	},
 }

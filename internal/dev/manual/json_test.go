@@ -25,18 +25,18 @@ edsctl simulate deploy -o json | jq -r '.results[].endpoints[] | [.address, .sha
 
 // jsonDocuments are the sections of the page, with the type that each command writes.
 var jsonDocuments = []struct{ title, dir, typeName string }{
-	{"validate", "internal/view/validateview", "jsonValidation"},
-	{"simulate", "internal/view/simulateview", "jsonSimulation"},
-	{"simulate --sweep", "internal/view/simulateview", "jsonSweeps"},
-	{"diff", "internal/view/diffview", "jsonDiff"},
-	{"why", "internal/task/diagnose", "Report"},
-	{"status", "internal/load/drift", "Report"},
-	{"watch and replay", "internal/view/eventview", "watchJSON"},
-	{"serve: loaded files", "internal/view/eventview", "serveStateJSON"},
-	{"serve: clients", "internal/view/eventview", "serveEventJSON"},
-	{"rules", "internal/view/rulesview", "jsonRules"},
-	{"Recordings", "internal/engine/xds", "RecordHeader"},
-	{"Events in recordings", "internal/engine/xds", "recordLine"},
+	{"validate", "internal/report/findings", "jsonValidation"},
+	{"simulate", "internal/task/simulate/simulateview", "jsonSimulation"},
+	{"simulate --sweep", "internal/task/simulate/simulateview", "jsonSweeps"},
+	{"diff", "internal/task/diff/diffview", "jsonDiff"},
+	{"why", "internal/task/why/diagnose", "Report"},
+	{"status", "internal/task/status/drift", "Report"},
+	{"watch and replay", "internal/task/fetch/eventview", "watchJSON"},
+	{"serve: loaded files", "internal/task/fetch/eventview", "serveStateJSON"},
+	{"serve: clients", "internal/task/fetch/eventview", "serveEventJSON"},
+	{"rules", "internal/command/rulesview", "jsonRules"},
+	{"Recordings", "internal/live/xds", "RecordHeader"},
+	{"Events in recordings", "internal/live/xds", "recordLine"},
 }
 
 func TestDocsJSON(t *testing.T) {
@@ -105,7 +105,7 @@ func (p *jsonPage) fields(d *declaration) []jsonField {
 			_, canBeNil := f.Type.(*ast.StarExpr)
 			for _, embedded := range p.fields(p.resolve(d.file, f.Type)) {
 				// The pointer to a diff's result is always set.
-				if canBeNil && d.file.dir != "internal/view/diffview" {
+				if canBeNil && d.file.dir != "internal/task/diff/diffview" {
 					embedded.options = "omitempty"
 				}
 				fields = append(fields, embedded)

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/model/deployment"
-	"github.com/edsctl/edsctl/internal/model/plan"
+	"github.com/edsctl/edsctl/internal/project/plan"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 

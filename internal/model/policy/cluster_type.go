@@ -8,11 +8,11 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/text/decode"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// The cluster types that edsctl models, as named in internal/engine/lint/rules.tsv.
+// The cluster types that edsctl models, as named in internal/check/lint/rules.tsv.
 const (
 	TypeEDS         = "eds"
 	TypeStatic      = "static"

@@ -1,7 +1,7 @@
 package policy
 
 import (
-	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/text/decode"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 

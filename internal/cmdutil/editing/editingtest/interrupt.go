@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 )
 
 // CheckInterrupted ends the context of a run that has read its file: nothing is written or printed, and the exit code is that

@@ -1,0 +1,85 @@
+package workspace
+
+import (
+	"bytes"
+	"context"
+	"io/fs"
+	"path"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/text/k8s"
+	"github.com/edsctl/edsctl/internal/text/skim"
+)
+
+// readBelow is the last resort for an absolute path in a bootstrap: the only file of that name below the bootstrap. A directory
+// of xDS files is often mounted under another name.
+func (w *Workspace) readBelow(from, reference string) (string, []byte, error) {
+	_, isMapped := w.mapPath(reference)
+	if isMapped || !path.IsAbs(reference) || w.keys != nil || !w.isFileInput(from) {
+		return reference, nil, fs.ErrNotExist
+	}
+
+	namesakes := grouping.Where(w.filesBelowBootstrap(from)[path.Base(reference)], w.mayBeInEnvironment)
+	if len(namesakes) != 1 || w.newlyNeedsLastResort(from, reference, namesakes[0]) {
+		return reference, nil, fs.ErrNotExist
+	}
+	return w.readFirst(from, reference, slices.Values(namesakes))
+}
+
+// filesBelowBootstrap returns the project's files below a file by their base names, and none if that file is no plain bootstrap.
+func (w *Workspace) filesBelowBootstrap(from string) map[string][]string {
+	return w.below.get(from, func() map[string][]string {
+		text, _ := w.readRegular(from) // loading reports the error
+		if !skim.HasBootstrap(text) || k8s.IsManifest(text) {
+			return nil
+		}
+
+		byName := map[string][]string{}
+		for _, name := range w.projects.Below(context.Background(), from) {
+			byName[path.Base(name)] = append(byName[path.Base(name)], name)
+		}
+		return byName
+	})
+}
+
+// mayBeInEnvironment is false for an excluded file, and for one that only other environments than the workspace's list.
+func (w *Workspace) mayBeInEnvironment(name string) bool {
+	isOwn := w.environment == nil || w.layerIndex(w.environment, name) >= 0
+	return !w.isInExcluded(name) && w.exists(name) && (isOwn || len(w.EnvironmentsListing(name)) == 0)
+}
+
+// newlyNeedsLastResort reports whether a change has moved a referenced file, or has changed the reference to one that stays. The
+// proxy may then not find it.
+func (w *Workspace) newlyNeedsLastResort(from, reference, found string) bool {
+	readOld := w.config.readOld
+	if readOld == nil {
+		return false
+	}
+
+	existed := func(name string) bool {
+		_, err := readOld(name)
+		return err == nil && name != from
+	}
+	if slices.ContainsFunc(slices.Collect(w.placesNear(from, path.Clean(reference))), existed) {
+		return true
+	}
+
+	_, err := readOld(from)
+	return err == nil && existed(found) && !bytes.Contains(w.oldReferrersBelow(from), []byte(reference))
+}
+
+// oldReferrersBelow joins the old texts of a bootstrap and of the files below it, if they may have references.
+func (w *Workspace) oldReferrersBelow(from string) []byte {
+	return w.oldReferrers.get(from, func() (texts []byte) {
+		for _, name := range append(w.projects.Below(context.Background(), from), from) {
+			if !hasConfigExtension(name) {
+				continue
+			}
+			if text, _ := w.config.readOld(name); skim.MayReference(name, text) { // a new file has none
+				texts = append(texts, text...)
+			}
+		}
+		return texts
+	})
+}

@@ -1,8 +1,0 @@
-package impact
-
-import (
-	"github.com/edsctl/edsctl/internal/dev/testcache"
-	"testing"
-)
-
-func TestMain(m *testing.M) { testcache.RunOutsideCheckout(m) }
