@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/check/expression"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 )
 
 const assertionRecipes = `Conditions for simulate --assert and watch --until, where X is a host in quotes, such as "192.0.2.1":
@@ -42,7 +42,7 @@ class "excluded". Without health checks, healthy does not mean ready.`
 
 func assertionsHelp() string {
 	var always, optional strings.Builder
-	for _, f := range expression.EndpointFields() {
+	for _, f := range assertion.EndpointFields() {
 		table := &always
 		if f.IsOptional {
 			table = &optional

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/internal/report/layout"
-	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 	"github.com/edsctl/edsctl/internal/task/serve/reload"
 	"github.com/edsctl/edsctl/internal/task/serve/server"
+	"github.com/edsctl/edsctl/internal/task/serve/serveview"
 )
 
 // TestServeSubscribed compares what is said of names that come and go.
@@ -29,7 +29,7 @@ func TestServeSubscribed(t *testing.T) {
 			Time: time.Unix(0, 0).UTC(), Names: tt.names, Removed: tt.removed,
 		}
 		var b strings.Builder
-		if err := eventview.ServeEvent(&b, "text", &ev, layout.Options{}); err != nil {
+		if err := serveview.ServeEvent(&b, "text", &ev, layout.Options{}); err != nil {
 			t.Fatal(err)
 		}
 		if got := strings.TrimSpace(b.String()); got != "00:00:00.000 "+tt.want {
@@ -53,7 +53,7 @@ func TestServeChange(t *testing.T) {
 	}
 	for _, tt := range tests {
 		var b strings.Builder
-		if err := eventview.ServeChange(&b, "text", &eventview.ServeState{Change: tt.change}, layout.Options{}); err != nil {
+		if err := serveview.ServeChange(&b, "text", &serveview.ServeState{Change: tt.change}, layout.Options{}); err != nil {
 			t.Fatal(err)
 		}
 		if b.String() != tt.want || tt.change.IsNews() != (tt.want != "") {

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 	"github.com/edsctl/edsctl/internal/task/serve/server"
+	"github.com/edsctl/edsctl/internal/task/serve/serveview"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 )
 
@@ -25,7 +26,7 @@ func TestLinesOfEvents(t *testing.T) {
 	}
 	served := func(ev server.Event, color bool) string {
 		var b strings.Builder
-		if err := eventview.ServeEvent(&b, "text", &ev, layout.Options{Color: color}); err != nil {
+		if err := serveview.ServeEvent(&b, "text", &ev, layout.Options{Color: color}); err != nil {
 			t.Error(err)
 		}
 		return b.String()

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 	"github.com/edsctl/edsctl/internal/task/serve/reload"
 	"github.com/edsctl/edsctl/internal/task/serve/server"
+	"github.com/edsctl/edsctl/internal/task/serve/serveview"
 )
 
 // The canary test of the commands cannot reach what clients and servers say on a stream.
@@ -19,10 +20,10 @@ func TestEventsShowNoSecrets(t *testing.T) {
 	const message = `bad header {"key":"x-api-key","value":"CANARY"} for https://user:CANARY@example.com`
 	writers := map[string]func(w io.Writer, format string) error{
 		"NACK": func(w io.Writer, format string) error {
-			return eventview.ServeEvent(w, format, &server.Event{Kind: server.Nacked, Message: message}, layout.Options{})
+			return serveview.ServeEvent(w, format, &server.Event{Kind: server.Nacked, Message: message}, layout.Options{})
 		},
 		"kept back": func(w io.Writer, format string) error {
-			return eventview.ServeChange(w, format, &eventview.ServeState{Change: reload.Change{Kept: []reload.KeptBack{{Name: "web", Reason: message}}}}, layout.Options{})
+			return serveview.ServeChange(w, format, &serveview.ServeState{Change: reload.Change{Kept: []reload.KeptBack{{Name: "web", Reason: message}}}}, layout.Options{})
 		},
 		"watch": func(w io.Writer, format string) error {
 			return eventview.Watch(w, format, &eventview.WatchLine{Event: "disconnected", Text: message}, layout.Options{})

@@ -171,7 +171,7 @@ func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *
 		return nil, err
 	}
 	if result.Accepted() || options.Force {
-		result.Labels = shares.Of(result)
+		result.Labels = shares.ByLabel(result)
 		return result, nil
 	}
 

@@ -1,6 +1,3 @@
-// Package assertion evaluates CEL expressions over simulation results: the fields of the JSON output by their names, and
-// share, count and healthy, which take a selector and return the share of its endpoints, their number and the number of the
-// healthy ones. Numbers within 1e-12 compare as equal, and addresses, health and localities compare as in selectors.
 package assertion
 
 import (
@@ -14,17 +11,20 @@ import (
 	"cel.dev/cel-go/common/types/ref"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/check/expression"
 	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
+// This file evaluates CEL expressions over simulation results: the fields of the JSON output by their names, and
+// share, count and healthy, which take a selector and return the share of its endpoints, their number and the number of the
+// healthy ones. Numbers within 1e-12 compare as equal, and addresses, health and localities compare as in selectors.
+
 // Assertion is a compiled expression.
 type Assertion struct {
 	text     string
 	ast      *cel.Ast
-	analysis *expression.Analysis
+	analysis *Analysis
 }
 
 // Compile parses and checks expressions. An error names the expression and what is wrong in it.
@@ -40,14 +40,14 @@ func Compile(texts []string) ([]*Assertion, error) {
 	for _, text := range texts {
 		checked, err := compile(env, text)
 		if err != nil {
-			return nil, hint.With(fmt.Errorf("assertion %q: %w", text, err), expression.PercentHints(text)...)
+			return nil, hint.With(fmt.Errorf("assertion %q: %w", text, err), PercentHints(text)...)
 		}
 		if t := checked.OutputType(); !t.IsExactType(types.BoolType) && !t.IsExactType(types.DynType) {
 			return nil, fmt.Errorf("assertion %q: must be true or false, but has type %s", text, t)
 		}
 
-		analysis := expression.Analyze(checked)
-		for _, argument := range analysis.Arguments(expression.CountFunction, expression.HealthyFunction) {
+		analysis := Analyze(checked)
+		for _, argument := range analysis.Arguments(CountFunction, HealthyFunction) {
 			if _, err := selector.Parse(argument); err != nil {
 				return nil, fmt.Errorf("assertion %q: %w", text, err)
 			}
@@ -90,7 +90,7 @@ func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome
 	return out, nil
 }
 
-func (a *Assertion) evaluate(functions selectorFunctions, answersTo expression.NameTest, fields map[string]any) (Outcome, error) {
+func (a *Assertion) evaluate(functions selectorFunctions, answersTo NameTest, fields map[string]any) (Outcome, error) {
 	env, err := newEnvironment(functions)
 	if err != nil {
 		return Outcome{}, err
@@ -101,11 +101,11 @@ func (a *Assertion) evaluate(functions selectorFunctions, answersTo expression.N
 	}
 	value, details, err := program.Eval(fields)
 	for _, name := range []string{"fleet", "failures", "capacity"} {
-		if err != nil && fields[name] == nil && expression.Uses(a.text, name) {
+		if err != nil && fields[name] == nil && Uses(a.text, name) {
 			return Outcome{}, fmt.Errorf("%s is available only with --%s", name, name)
 		}
 	}
-	if err != nil && fields["outcome"] == nil && expression.Uses(a.text, "outcome") {
+	if err != nil && fields["outcome"] == nil && Uses(a.text, "outcome") {
 		return Outcome{}, errors.New("outcome is available only with --unreachable or --max-failed")
 	}
 	return a.outcomeOf(value, details, err)
@@ -136,7 +136,7 @@ func (s *Scope) functions(a *Assertion, r *simulate.Result) selectorFunctions {
 		if err != nil {
 			return 0, err
 		}
-		if name == expression.ShareFunction {
+		if name == ShareFunction {
 			return s.share(r, selection)
 		}
 
@@ -148,7 +148,7 @@ func (s *Scope) functions(a *Assertion, r *simulate.Result) selectorFunctions {
 // countFor computes count or healthy.
 func countFor(function string, r *simulate.Result, selection selector.Selector) float64 {
 	all, healthy := count(r, selection)
-	if function == expression.HealthyFunction {
+	if function == HealthyFunction {
 		return float64(healthy)
 	}
 	return float64(all)
@@ -169,7 +169,7 @@ func (s *Scope) share(r *simulate.Result, selection selector.Selector) (float64,
 func fieldsOf(r *simulate.Result) (map[string]any, error) {
 	if r.Labels == nil { // only a reported result has them already
 		r = new(*r)
-		r.Labels = shares.Of(r)
+		r.Labels = shares.ByLabel(r)
 	}
 
 	text, err := json.Marshal(r)
@@ -180,10 +180,10 @@ func fieldsOf(r *simulate.Result) (map[string]any, error) {
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return nil, err
 	}
-	for _, name := range expression.Variables() {
+	for _, name := range Variables() {
 		switch {
 		case fields[name] != nil:
-		case expression.IsShare(name): // JSON omits some when they are 0
+		case IsShare(name): // JSON omits some when they are 0
 			fields[name] = 0.0
 		default:
 			fields[name] = nil

@@ -4,7 +4,6 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/check/expression"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -52,7 +51,7 @@ func count(r *simulate.Result, s selector.Selector) (all, healthy int) {
 }
 
 // nameTestOf lets a DNS name stand for the addresses of the endpoints that it selects.
-func nameTestOf(r *simulate.Result) expression.NameTest {
+func nameTestOf(r *simulate.Result) NameTest {
 	addressesByName := map[string]map[string]bool{}
 	return func(address, name string) bool {
 		addresses, isKnown := addressesByName[name]

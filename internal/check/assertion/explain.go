@@ -13,7 +13,6 @@ import (
 	"cel.dev/cel-go/parser"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
-	"github.com/edsctl/edsctl/internal/check/expression"
 )
 
 // maxValueLength bounds how much of a value is shown.
@@ -132,7 +131,7 @@ func show(v ref.Val) string {
 	case []any:
 		text = fmt.Sprintf("a list of %d", len(x))
 	case map[string]any:
-		if locality := expression.Locality(v); locality != nil {
+		if locality := Locality(v); locality != nil {
 			text = strconv.Quote(canonical.Place(locality).String())
 		} else {
 			text = fmt.Sprintf("an object with %d fields", len(x))

@@ -10,7 +10,6 @@ import (
 	"cel.dev/cel-go/common/types/ref"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/check/expression"
 )
 
 // selectorFunctions computes share, count or healthy.
@@ -36,11 +35,11 @@ func (compute selectorFunctions) declare(name string) cel.EnvOption {
 func newEnvironment(functions selectorFunctions) (*cel.Env, error) {
 	options := []cel.EnvOption{
 		cel.CrossTypeNumericComparisons(true),
-		functions.declare(expression.ShareFunction),
-		functions.declare(expression.CountFunction),
-		functions.declare(expression.HealthyFunction),
+		functions.declare(ShareFunction),
+		functions.declare(CountFunction),
+		functions.declare(HealthyFunction),
 	}
-	for _, name := range expression.Variables() {
+	for _, name := range Variables() {
 		options = append(options, cel.Variable(name, cel.DynType))
 	}
 	return cel.NewEnv(options...)
@@ -59,7 +58,7 @@ func compile(env *cel.Env, text string) (*cel.Ast, error) {
 
 	err := oneLine(errors.Join(errs...))
 	if strings.Contains(err.Error(), "undeclared reference") {
-		return nil, hint.With(err, "the variables are "+strings.Join(expression.Variables(), ", "))
+		return nil, hint.With(err, "the variables are "+strings.Join(Variables(), ", "))
 	}
 	return nil, err
 }

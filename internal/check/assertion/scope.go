@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/check/expression"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -26,12 +25,12 @@ func (s *Scope) Add(assertions []*Assertion, r *simulate.Result) {
 		return
 	}
 	for _, a := range assertions {
-		for _, text := range a.analysis.Arguments(expression.ShareFunction) {
+		for _, text := range a.analysis.Arguments(ShareFunction) {
 			if selection, err := selector.Parse(text); err == nil { // else evaluation reports it
 				s.recordMembers(selection, r)
 			}
 		}
-		for _, text := range a.analysis.Arguments(expression.CountFunction, expression.HealthyFunction) {
+		for _, text := range a.analysis.Arguments(CountFunction, HealthyFunction) {
 			selection, _ := selector.Parse(text) // Compile has checked it
 			s.recordTerms(a, selection, r)
 		}

@@ -9,7 +9,6 @@ import (
 
 	"cel.dev/cel-go/cel"
 
-	"github.com/edsctl/edsctl/internal/check/expression"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -39,13 +38,13 @@ func CheckStanding(text string) error {
 		return err
 	}
 
-	mistakes := expression.Mistakes(text)
+	mistakes := Mistakes(text)
 	for _, name := range flagVariables {
 		if compiled[0].analysis.Uses(name) {
 			mistakes = append(mistakes, name+" needs a flag of simulate, so the settings cannot use it")
 		}
 	}
-	for _, argument := range compiled[0].analysis.Arguments(expression.ShareFunction) {
+	for _, argument := range compiled[0].analysis.Arguments(ShareFunction) {
 		if _, err := selector.Parse(argument); err != nil {
 			mistakes = append(mistakes, err.Error())
 		}
@@ -162,7 +161,7 @@ func (e *evaluator) compute(function, text string) (float64, error) {
 		return 0, err
 	}
 
-	if function == expression.ShareFunction {
+	if function == ShareFunction {
 		e.in.values[call], _ = r.Share(selection) // the error says that there is no such endpoint
 	} else {
 		e.in.values[call] = countFor(function, r, selection)
@@ -173,7 +172,7 @@ func (e *evaluator) compute(function, text string) (float64, error) {
 // Input is a result as the assertions see it. It is not safe for concurrent use.
 type Input struct {
 	result    *simulate.Result
-	answersTo expression.NameTest
+	answersTo NameTest
 	values    map[selectorCall]float64
 	fields    map[string]any
 	err       error

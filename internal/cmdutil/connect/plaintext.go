@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/connfail"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/live/source"
 	"github.com/edsctl/edsctl/internal/live/xds"
@@ -57,7 +58,7 @@ func (f *Flags) checkExposure(s security, d xds.Dial, p payload) error {
 
 	err := fmt.Errorf("%s: the connection has no TLS, and %s", d.Target, keepsCredentials)
 	useTLS := "to use TLS, " + cmp.Or(s.remedy, "add --plaintext=false")
-	return source.ArgumentError{Err: hint.With(err, append(f.unsetHints(), "to send it unencrypted, add --plaintext", useTLS)...)}
+	return outcome.ArgumentError{Err: hint.With(err, append(f.unsetHints(), "to send it unencrypted, add --plaintext", useTLS)...)}
 }
 
 // unsetHints name the variables and settings that supply a credential, which the user may have meant for another server.

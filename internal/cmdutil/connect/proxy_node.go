@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/live/source"
@@ -122,7 +123,7 @@ func (f *Flags) doubtfulMetadataError(proxy ProxyNode, target string, own, keys 
 	}
 	const otherwise = "otherwise give the values with --node-metadata KEY=VALUE (a mapping as a whole, in JSON), " +
 		"or ask as another node, with a --node-id other than %q"
-	return source.ArgumentError{Err: hint.With(err, declare, fmt.Sprintf(otherwise, proxy.GetId()))}
+	return outcome.ArgumentError{Err: hint.With(err, declare, fmt.Sprintf(otherwise, proxy.GetId()))}
 }
 
 // withoutMetadata returns the clause that names the keys which were left out, or "".

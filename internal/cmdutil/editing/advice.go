@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/task/edit/author"
 	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
-	"github.com/edsctl/edsctl/internal/traffic/localityweight"
+	"github.com/edsctl/edsctl/internal/traffic/hostload"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -81,7 +81,7 @@ func localityRemarks(edited *author.Edited, text string) (remarks []rewrite.Rema
 	s, _ := selector.Parse(text) // the verb has parsed it already
 	for _, c := range edited.Changes {
 		isMeant := func(r *eds.Resource) bool {
-			return r.Name == c.Name && localityweight.MayBeMeant(s, r.Assignment.GetEndpoints())
+			return r.Name == c.Name && hostload.MayMeanLocalityWeight(s, r.Assignment.GetEndpoints())
 		}
 		if slices.ContainsFunc(edited.File.Resources, isMeant) {
 			n := diag.Notef("locality-has-weight", "this changes the weight of each host in %s; to change the locality's own weight, use --locality", text)

@@ -8,8 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/live/source"
-	"github.com/edsctl/edsctl/internal/project/istio"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 )
 
 // The exit codes. The texts are those of "edsctl help exit-codes" and docs/reference/settings.md.
@@ -98,9 +97,9 @@ func leafCode(err error) int {
 	switch {
 	case errors.As(err, &coded):
 		return coded.code
-	case errors.As(err, new(source.UnansweredError)):
+	case errors.As(err, new(outcome.UnansweredError)):
 		return Unanswered
-	case errors.As(err, new(istio.OptionError)), errors.As(err, new(source.ArgumentError)):
+	case errors.As(err, new(outcome.ArgumentError)):
 		return Usage
 	case errors.Is(err, context.Canceled):
 		return Interrupted

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/internal/check/standing"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/files/input"
@@ -90,7 +90,7 @@ func Configured(ctx context.Context, env *console.Process) (workspace.Config, er
 	}
 
 	settings, err := env.ProjectConfig()
-	return workspace.Config{Input: input.Options{Exclude: settings.Excluded}, PathMap: o.PathMap, Settings: settings, Assertions: standing.New(settings), ExcludedByFlag: o.Excluded()}, err
+	return workspace.Config{Input: input.Options{Exclude: settings.Excluded}, PathMap: o.PathMap, Settings: settings, Assertions: assertion.OfSettings(settings), ExcludedByFlag: o.Excluded()}, err
 }
 
 func parseGlob(s string) (string, error) {

@@ -52,3 +52,8 @@ func SplitTarget(s string) (format, file string, byExtension bool) {
 	}
 	return s, "", false
 }
+
+// AllFormats returns the values of --output that a setting for all commands may have.
+func AllFormats() []string {
+	return []string{"text", "table", "json", "ndjson", "yaml", "csv", "markdown", "html", "sarif", "junit", "github", "gitlab", "pb", "textpb"}
+}

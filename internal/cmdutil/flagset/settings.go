@@ -14,8 +14,6 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/files/settings"
-	"github.com/edsctl/edsctl/internal/report/findings"
-	"github.com/edsctl/edsctl/internal/task/simulate/simulateview"
 )
 
 // originAnnotation tells where the value of a flag came from.
@@ -209,6 +207,6 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 func isOtherCommandsFormat(f *pflag.Flag, value string) bool {
 	format, _, _ := SplitTarget(value)
 	_, here := OneOf(format, f.Annotations[ValuesAnnotation])
-	_, anywhere := OneOf(format, slices.Concat(findings.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
+	_, anywhere := OneOf(format, AllFormats())
 	return here != nil && anywhere == nil
 }

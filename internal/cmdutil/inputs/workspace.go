@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
-	"github.com/edsctl/edsctl/internal/check/standing"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
@@ -125,7 +125,7 @@ func (set *Set) ProjectConfig() (workspace.Config, error) {
 
 	excludedByFlag := c.Input.Exclude
 	c.Settings, c.ExcludedByFlag = project, excludedByFlag
-	c.Assertions = standing.New(project)
+	c.Assertions = assertion.OfSettings(project)
 	c.Input.Exclude = func(name string) bool { return excludedByFlag(name) || project.Excluded(name) }
 	c.Profile = base.Resolve(getenv)
 	c.ProfileFor = func(name string) workspace.Profile {

@@ -9,7 +9,6 @@ import (
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/check/assertion"
-	"github.com/edsctl/edsctl/internal/check/expression"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
@@ -26,7 +25,7 @@ func CompileAssertions(flag string, texts []string) ([]*assertion.Assertion, err
 
 	var errs []error
 	for _, text := range texts {
-		for _, mistake := range expression.Mistakes(text) {
+		for _, mistake := range assertion.Mistakes(text) {
 			errs = append(errs, exit.Usagef("%s %s: %s", flag, escape.Line(cmdline.Quote(text)), mistake))
 		}
 	}

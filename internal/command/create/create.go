@@ -26,7 +26,6 @@ import (
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/edit/author"
 	"github.com/edsctl/edsctl/internal/task/edit/convert"
-	"github.com/edsctl/edsctl/internal/task/edit/referrer"
 	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
 	"github.com/edsctl/edsctl/internal/text/hostlist"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -205,7 +204,7 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err != nil { // the target does not support it
 		return exit.WithCode(exit.Findings, fmt.Errorf("create: %w", err))
 	}
-	return o.write(cmd.Context(), env, &creation{c, assignment, t, data, replaced, cmp.Or(readers.Referrer, &referrer.Referrer{}).AsksFor}, validation)
+	return o.write(cmd.Context(), env, &creation{c, assignment, t, data, replaced, cmp.Or(readers.Referrer, &rewrite.Referrer{}).AsksFor}, validation)
 }
 
 // validation returns the options by which the output is judged.

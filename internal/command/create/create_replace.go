@@ -20,7 +20,6 @@ import (
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/edit/convert"
-	"github.com/edsctl/edsctl/internal/task/edit/referrer"
 	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
 	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -53,16 +52,16 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape) {
 }
 
 // findReaders returns what would use the output, which may not exist yet, if it had an assignment with a name.
-func (o *createOptions) findReaders(ctx context.Context, env *console.Process, name string) (referrer.Readers, error) {
+func (o *createOptions) findReaders(ctx context.Context, env *console.Process, name string) (rewrite.Readers, error) {
 	bare, err := json.Marshal(map[string]string{"cluster_name": name}) // this shape also reveals a referrer that is a template
 	if err != nil {
-		return referrer.Readers{}, err
+		return rewrite.Readers{}, err
 	}
 	return editing.FindReaders(ctx, env, o.Path(), bare)
 }
 
 // fitReferrer returns the shape to write: the one that Envoy needs if r is not nil and --to-shape is not given, or else shape.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, r *referrer.Referrer, shape eds.Shape) eds.Shape {
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, r *rewrite.Referrer, shape eds.Shape) eds.Shape {
 	if r == nil || shape == r.Shape || cmd.Flags().Changed("to-shape") {
 		return shape
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/check/expression"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
@@ -26,9 +26,9 @@ type blindSpotWarnings struct {
 func blindSpotsOf(condition string) []monitor.BlindSpot {
 	switch {
 	case condition == "":
-	case expression.UsesShares(condition):
+	case assertion.UsesShares(condition):
 		return []monitor.BlindSpot{monitor.Subsets, monitor.HealthChecks}
-	case expression.UsesHealth(condition):
+	case assertion.UsesHealth(condition):
 		return []monitor.BlindSpot{monitor.HealthChecks}
 	}
 	return nil

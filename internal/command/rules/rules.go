@@ -11,7 +11,6 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/command/rulesview"
 	"github.com/edsctl/edsctl/internal/report/layout"
 )
 
@@ -51,11 +50,11 @@ func runRules(cmd *cobra.Command, env *console.Process, outputs []output.Target,
 	write := func(w io.Writer, format string, o layout.Options) error {
 		switch {
 		case format == "json":
-			return rulesview.WriteJSON(w, rules)
+			return writeJSON(w, rules)
 		case len(ids) > 0:
-			return rulesview.Explain(w, rules, o)
+			return writeExplanation(w, rules, o)
 		default:
-			return rulesview.List(w, rules, o)
+			return writeList(w, rules, o)
 		}
 	}
 	return output.WriteTargets(cmd.Context(), env, outputs, write, output.RenderOptions(cmd, env))

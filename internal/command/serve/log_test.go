@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 	"github.com/edsctl/edsctl/internal/task/serve/reload"
 	"github.com/edsctl/edsctl/internal/task/serve/server"
+	"github.com/edsctl/edsctl/internal/task/serve/serveview"
 )
 
 type fullDisk struct{}
@@ -21,7 +21,7 @@ func TestServeFullStandardOutput(t *testing.T) {
 	t.Parallel()
 	var stderr strings.Builder
 	log := &serveLog{env: console.NewProcess(&console.Env{Stdout: fullDisk{}, Stderr: &stderr}), format: "ndjson"}
-	log.state(eventview.ServeState{Change: reload.Change{Served: []string{"a"}}})
+	log.state(serveview.ServeState{Change: reload.Change{Served: []string{"a"}}})
 	log.event(server.Event{})
 	if err := log.failed(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("ends with %v", err)

@@ -24,9 +24,9 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/report/layout"
-	"github.com/edsctl/edsctl/internal/task/fetch/eventview"
 	"github.com/edsctl/edsctl/internal/task/serve/reload"
 	"github.com/edsctl/edsctl/internal/task/serve/server"
+	"github.com/edsctl/edsctl/internal/task/serve/serveview"
 	"github.com/edsctl/edsctl/internal/text/plaintext"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -72,7 +72,7 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 	fs.BoolVar(&o.force, "force", false, "also push assignments that a client would reject")
 	fs.BoolVar(&o.noWatch, "no-watch", false, "do not reload files when they change")
 	flagset.NoProject(fs, "listen", "cert", "key", "client-ca")
-	output.EventVar(cmd, &o.output, eventview.ServeFormats())
+	output.EventVar(cmd, &o.output, serveview.ServeFormats())
 	return cmd
 }
 
@@ -156,10 +156,10 @@ func printNotes(env *console.Process, notes diag.Notes) {
 	}
 }
 
-func serveState(s reload.State) eventview.ServeState {
-	out := eventview.ServeState{Change: s.Change}
+func serveState(s reload.State) serveview.ServeState {
+	out := serveview.ServeState{Change: s.Change}
 	for _, u := range s.Unapplied {
-		out.Findings = append(out.Findings, eventview.ServeFinding{
+		out.Findings = append(out.Findings, serveview.ServeFinding{
 			Name: u.Resource, Rule: u.Rule, Severity: u.Severity.String(), Message: u.Message, Hint: editing.Remedy(&u.Finding, u.Assignment, editing.PlainEdit),
 		})
 	}
@@ -236,11 +236,11 @@ type serveLog struct {
 }
 
 func (l *serveLog) event(ev server.Event) {
-	l.write(func() error { return eventview.ServeEvent(l.env.Stdout, l.format, &ev, l.options) })
+	l.write(func() error { return serveview.ServeEvent(l.env.Stdout, l.format, &ev, l.options) })
 }
 
-func (l *serveLog) state(s eventview.ServeState) {
-	l.write(func() error { return eventview.ServeChange(l.env.Stdout, l.format, &s, l.options) })
+func (l *serveLog) state(s serveview.ServeState) {
+	l.write(func() error { return serveview.ServeChange(l.env.Stdout, l.format, &s, l.options) })
 }
 
 func (l *serveLog) write(f func() error) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
 	"github.com/edsctl/edsctl/internal/base/hint"
-	"github.com/edsctl/edsctl/internal/check/expression"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
@@ -118,7 +118,7 @@ const assertFailuresExample = `'failures.all(f, f.hottest != null && f.hottest.s
 // checkAssertionsReadFailures refuses an assertion that would seem to hold after --failures, although it sees only the state before.
 func (o *simulateOptions) checkAssertionsReadFailures() error {
 	for _, text := range o.assertions {
-		if o.failures != "" && !expression.Uses(text, "failures") {
+		if o.failures != "" && !assertion.Uses(text, "failures") {
 			return hint.With(exit.Usagef("--assert %s: covers only the state before --failures", cmdline.Quote(text)),
 				"to check each failure, use a form such as "+assertFailuresExample,
 				"to check the state before them, run the assertion without --failures")

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
@@ -18,7 +19,6 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/internal/live/source"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/status/drift"
 	"github.com/edsctl/edsctl/internal/task/status/statusview"
@@ -160,7 +160,7 @@ func statusGaps(report *drift.Report) error {
 	var errs []error
 	for _, p := range report.Proxies {
 		switch {
-		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(source.UnansweredError)):
+		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(outcome.UnansweredError)):
 			errs = append(errs, exit.UnansweredError(nil))
 		case p.Err != nil || p.State == drift.Unknown:
 			errs = append(errs, exit.WithCode(exit.Failure, nil))

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/live/source"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -28,7 +29,7 @@ func NewSession(config Config) *Session {
 func (s *Session) with(address string, f func(*Cluster, Ref) error) error {
 	ref, err := Parse(address)
 	if err != nil {
-		return source.ArgumentError{Err: err}
+		return outcome.ArgumentError{Err: err}
 	}
 	cluster, err := s.open()
 	if err == nil {
@@ -68,7 +69,7 @@ func (s *Session) EndpointSlices(ctx context.Context, address string) (data []by
 	err = s.with(address, func(c *Cluster, ref Ref) (err error) {
 		if !ref.SelectsSlices() {
 			const forms = "k8s://NAMESPACE, k8s://NAMESPACE/service/NAME or k8s://NAMESPACE?selector=LABELS"
-			return source.ArgumentError{Err: errors.New("for EndpointSlices, use " + forms)}
+			return outcome.ArgumentError{Err: errors.New("for EndpointSlices, use " + forms)}
 		}
 		data, err = c.EndpointSlices(ctx, ref)
 		return err

@@ -15,18 +15,14 @@ import (
 	"github.com/edsctl/edsctl/internal/base/connfail"
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// UnansweredError reports that a source did not deliver what was asked for in time.
-type UnansweredError struct{ error }
-
-func (e UnansweredError) Unwrap() error { return e.error }
-
 // Unanswered returns an UnansweredError with a formatted text.
 func Unanswered(format string, args ...any) error {
-	return UnansweredError{fmt.Errorf(format, args...)}
+	return outcome.UnansweredError{Err: fmt.Errorf(format, args...)}
 }
 
 // Explain turns an error of reading the client under ctx into a cause with hints.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/admin/delivery"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/internal/model/subscription"
 )
@@ -109,7 +110,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 	case c.isGivenUp:
 		return b.tracker, b.err
 	case c.state == cdsSilent && isOutOfTime && b != nil && b.isEmpty():
-		return tracker, UnansweredError{hint.Add(s.nothingServed(tracker, b), LateClustersHint)}
+		return tracker, outcome.UnansweredError{Err: hint.Add(s.nothingServed(tracker, b), LateClustersHint)}
 	case c.state == cdsSilent && isTypeRefused(err):
 		c.state = cdsRefused
 		return c.replaceRefused(ctx, o, tracker, err)

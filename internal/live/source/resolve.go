@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -63,14 +64,8 @@ type Cluster interface {
 	EndpointSlices(ctx context.Context, address string) ([]byte, error)
 }
 
-// ArgumentError reports an argument that is malformed, or names something that does not fit its place.
-type ArgumentError struct{ Err error }
-
-func (e ArgumentError) Error() string { return e.Err.Error() }
-func (e ArgumentError) Unwrap() error { return e.Err }
-
 // ErrObjectsAsProxy is the error for k8s://NAMESPACE?objects in the place of a proxy.
-var ErrObjectsAsProxy error = ArgumentError{errors.New("objects are not a proxy; they are input for 'edsctl validate --workload'")}
+var ErrObjectsAsProxy error = outcome.ArgumentError{Err: errors.New("objects are not a proxy; they are input for 'edsctl validate --workload'")}
 
 // PodsAs says what a k8s:// argument stands for, unless it asks for objects.
 type PodsAs int
@@ -107,7 +102,7 @@ func (r Resolver) Resolve(ctx context.Context, args ...string) []*Source {
 			sources = append(sources, s)
 		case s.mayBePolled() && Query(first.Arg) != Query(s.Arg): // reports could not tell them apart
 			err := fmt.Errorf("%s: two sources cannot differ only in their query", RedactURL(s.Arg))
-			first.Err = ArgumentError{hint.With(err, "save one of them with 'edsctl fetch --with-clusters', and pass that file")}
+			first.Err = outcome.ArgumentError{Err: hint.With(err, "save one of them with 'edsctl fetch --with-clusters', and pass that file")}
 		case first.Arg != s.Arg:
 			first.Notes = append(first.Notes, s.Notes...)
 		}
@@ -198,7 +193,7 @@ func (r Resolver) clients(ctx context.Context, s *Source, label string) (clients
 		return r.Cluster.Proxies(ctx, s.Address, c)
 	}
 	if err := setTarget(&c.Dial, s.Address); err != nil {
-		return nil, nil, ArgumentError{fmt.Errorf("%s: value %q: %w", label, RedactURL(s.Address), err)}
+		return nil, nil, outcome.ArgumentError{Err: fmt.Errorf("%s: value %q: %w", label, RedactURL(s.Address), err)}
 	}
 	return []*Client{&c}, nil, nil
 }

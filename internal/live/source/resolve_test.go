@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -45,7 +46,7 @@ func describeSource(t *testing.T, s *Source) string {
 	t.Helper()
 	what := "path"
 	switch {
-	case errors.As(s.Err, new(ArgumentError)):
+	case errors.As(s.Err, new(outcome.ArgumentError)):
 		what = "bad argument: " + s.Err.Error()
 	case s.Err != nil:
 		what = "failed: " + s.Err.Error()

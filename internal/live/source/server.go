@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/admin/delivery"
 	"github.com/edsctl/edsctl/internal/base/connfail"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/suggest"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/internal/model/policy"
@@ -264,7 +265,7 @@ func (s *Server) streamError(f *Fetched, failed *xds.StreamError) error {
 
 	// The status 404 alone may be about the path or the node.
 	if f.isNamed && (isNotFound(failed) || lacksPath(failed) && unknown >= 0) {
-		return UnansweredError{err}
+		return outcome.UnansweredError{Err: err}
 	}
 	return err
 }

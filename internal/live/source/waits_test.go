@@ -28,6 +28,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/dev/testhttp"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/internal/traffic/served"
@@ -254,7 +255,7 @@ func TestMissingNameMayBeALateCluster(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		fetched, took, err := fetchWithin(t, (&slowServer{delays: delays{cds: ignores}}).start(t, xds.SotW, "shop"), time.Minute)
-		if !errors.As(err, new(UnansweredError)) || !fetched.IsLate(served.Clusters) || took >= 2*DefaultWait {
+		if !errors.As(err, new(outcome.UnansweredError)) || !fetched.IsLate(served.Clusters) || took >= 2*DefaultWait {
 			t.Errorf("got the error %v and the unread types %v after %s, want late clusters after one wait", err, fetched.Unread, took)
 		}
 	})
@@ -264,7 +265,7 @@ func TestHungPollTimesOut(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		_, took, err := fetchWithin(t, (&slowServer{delays: delays{eds: ignores}}).start(t, xds.REST, "web"), time.Minute)
-		if !errors.As(err, new(UnansweredError)) || took != time.Minute {
+		if !errors.As(err, new(outcome.UnansweredError)) || took != time.Minute {
 			t.Errorf("got the error %v after %s, want no answer after the whole timeout", err, took)
 		}
 	})

@@ -40,11 +40,6 @@ func (w Workload) String() string {
 	return strings.TrimSuffix(w.Namespace+"/"+w.Name, "/")
 }
 
-// OptionError is a mistake in the options that shows only when the objects are known.
-type OptionError struct{ error }
-
-func (e OptionError) Unwrap() error { return e.error }
-
 // resolveZones completes zone=ZONE and the bare names of zones from the known localities.
 func resolveZones(given, known []simulate.LocalityID) []simulate.LocalityID {
 	out := slices.Clone(given)

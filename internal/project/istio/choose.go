@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/text/k8s"
 )
@@ -117,7 +118,7 @@ func (c *cluster) findCaller(w Workload, workloads []*caller) (*caller, error) {
 	if nearest, ok := nearestName(w, names); ok {
 		advice = fmt.Sprintf("did you mean '%s'?", nearest)
 	}
-	return nil, OptionError{hint.With(fmt.Errorf("--workload: the input has no Pod or Deployment %s", w), advice)}
+	return nil, outcome.ArgumentError{Err: hint.With(fmt.Errorf("--workload: the input has no Pod or Deployment %s", w), advice)}
 }
 
 // namespaces returns the sorted namespaces of the objects that pass a test.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -100,10 +101,10 @@ func (c Companion) checkVariables(ctx context.Context, env []string) error {
 			if nearest, ok := diag.Nearest(name, slices.Sorted(maps.Keys(types))); ok {
 				advice = fmt.Sprintf("did you mean '%s'?", nearest)
 			}
-			return OptionError{hint.With(fmt.Errorf("--istiod-env: istiod has no variable %q", name), advice)}
+			return outcome.ArgumentError{Err: hint.With(fmt.Errorf("--istiod-env: istiod has no variable %q", name), advice)}
 		}
 		if want := checkValue(types[name], value); want != "" {
-			return OptionError{fmt.Errorf("--istiod-env: %s must be %s, not %q", name, want, value)}
+			return outcome.ArgumentError{Err: fmt.Errorf("--istiod-env: %s must be %s, not %q", name, want, value)}
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/internal/text/k8s"
@@ -207,13 +208,13 @@ func (c *cluster) findGateway(w Workload, workloads []*caller) (*caller, error) 
 	if nearest, ok := nearestName(w, names); ok {
 		advice = fmt.Sprintf("did you mean '%s'?", nearest)
 	}
-	return nil, OptionError{hint.With(fmt.Errorf("--workload: the input has no Gateway %s/%s", w.Namespace, w.Name), advice)}
+	return nil, outcome.ArgumentError{Err: hint.With(fmt.Errorf("--workload: the input has no Gateway %s/%s", w.Namespace, w.Name), advice)}
 }
 
 func (c *cluster) foreignError(gateway *Object) error {
 	controller := c.rules.controller(gateway)
 	err := fmt.Errorf("--workload: %s belongs to %s, which edsctl does not translate", gateway, controller)
-	return OptionError{hint.With(err, dumpAdvice(controller))}
+	return outcome.ArgumentError{Err: hint.With(err, dumpAdvice(controller))}
 }
 
 // dumpAdvice says how to get the configuration of another controller's gateway.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/text/document"
 )
 
@@ -78,7 +79,7 @@ func TestOtherControllers(t *testing.T) {
 	options := edge()
 	options.Companion = new(recorder).run
 	_, err := Translate(t.Context(), []*Manifest{manifest(t, "a.yaml", objects...)}, &options)
-	if !errors.As(err, new(OptionError)) || !strings.Contains(err.Error(), envoyGatewayController) {
+	if !errors.As(err, new(outcome.ArgumentError)) || !strings.Contains(err.Error(), envoyGatewayController) {
 		t.Errorf("got %v", err)
 	}
 	m := manifest(t, "a.yaml", objects...)

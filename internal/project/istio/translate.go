@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/text/k8s"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -139,7 +140,7 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 	if len(o.Zones) > 0 {
 		zones = resolveZones(o.Zones, zones)
 		if i := slices.IndexFunc(zones, func(z simulate.LocalityID) bool { return z.Zone == "" }); i >= 0 {
-			return nil, OptionError{hint.With(fmt.Errorf("--zones: the region of zone %q is unknown", zones[i].Region), "write each zone as REGION/ZONE")}
+			return nil, outcome.ArgumentError{Err: hint.With(fmt.Errorf("--zones: the region of zone %q is unknown", zones[i].Region), "write each zone as REGION/ZONE")}
 		}
 	}
 

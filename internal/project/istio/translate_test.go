@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -241,7 +242,7 @@ func TestOptionErrors(t *testing.T) {
 			o.Workloads = inShop("")
 		}
 		_, err := Translate(t.Context(), []*Manifest{manifest(t, "a.yaml", cartDeployment)}, &o)
-		if !errors.As(err, new(OptionError)) || !strings.Contains(err.Error(), want) || r.env != nil {
+		if !errors.As(err, new(outcome.ArgumentError)) || !strings.Contains(err.Error(), want) || r.env != nil {
 			t.Errorf("got %v and the environment %q, want %s", err, r.env, want)
 		}
 	}

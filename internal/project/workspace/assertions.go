@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/check/assertion"
-	"github.com/edsctl/edsctl/internal/check/standing"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -27,7 +26,7 @@ type AssertionQuery struct {
 }
 
 // Breaches checks the assertions. It fails only if they cost too much.
-func (w *Workspace) Breaches(q AssertionQuery) ([]standing.Breach, error) {
+func (w *Workspace) Breaches(q AssertionQuery) ([]assertion.Breach, error) {
 	if w.config.Assertions == nil {
 		return nil, nil
 	}
@@ -40,12 +39,12 @@ func (w *Workspace) Breaches(q AssertionQuery) ([]standing.Breach, error) {
 }
 
 // FindingOf words a breach. Its severity is diag.Off if the rule is.
-func (w *Workspace) FindingOf(b standing.Breach) diag.Finding {
+func (w *Workspace) FindingOf(b assertion.Breach) diag.Finding {
 	return b.Finding(func(file string) map[string]diag.Severity { return w.config.ProfileFor(file).Validation.RuleLevels })
 }
 
 // assertedUses returns the assignments that the project deploys.
-func (w *Workspace) assertedUses(q AssertionQuery) (uses []standing.Use) {
+func (w *Workspace) assertedUses(q AssertionQuery) (uses []assertion.Use) {
 	for _, f := range q.Files {
 		if f.Referenced || f.Err != nil {
 			continue
@@ -64,7 +63,7 @@ func (w *Workspace) assertedUses(q AssertionQuery) (uses []standing.Use) {
 				return w.simulateWhole(f, r, o)
 			}
 			if !isReplaced {
-				uses = append(uses, standing.Use{Resource: r, Environments: environments, Simulate: simulateIt})
+				uses = append(uses, assertion.Use{Resource: r, Environments: environments, Simulate: simulateIt})
 			}
 		}
 	}
@@ -119,7 +118,7 @@ func (w *Workspace) hidingTemplate(environment string, files []*File) error {
 }
 
 // BreachesIn is Breaches for one parsed version of a file.
-func (w *Workspace) BreachesIn(version *eds.File, profile Profile) ([]standing.Breach, error) {
+func (w *Workspace) BreachesIn(version *eds.File, profile Profile) ([]assertion.Breach, error) {
 	if w.config.Assertions == nil {
 		return nil, nil
 	}

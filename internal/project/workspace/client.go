@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/model/deployment"
-	"github.com/edsctl/edsctl/internal/project/clientsigns"
 	"github.com/edsctl/edsctl/internal/text/placeholder"
 	"github.com/edsctl/edsctl/internal/text/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -80,7 +79,7 @@ func (w *Workspace) chooseClients(files, neighbours []*File, circles map[string]
 	}
 
 	for dir, members := range w.groupByCircle(all, circles) {
-		var signs *clientsigns.Signs
+		var signs *clientSigns
 		for _, f := range members {
 			if !isUndecided(f) {
 				continue
@@ -157,18 +156,18 @@ func (w *Workspace) isInTree(f *File) bool {
 }
 
 // signsOfDirectory examines a directory once. known are those of its files that have been read.
-func (w *Workspace) signsOfDirectory(dir string, known []*File, requests []deployment.Request) *clientsigns.Signs {
+func (w *Workspace) signsOfDirectory(dir string, known []*File, requests []deployment.Request) *clientSigns {
 	if signs, isExamined := w.clientSigns.Load(dir); isExamined {
-		return signs.(*clientsigns.Signs)
+		return signs.(*clientSigns)
 	}
 
-	signs := clientsigns.Find(grouping.Map(known, (*File).forSigns), requests)
+	signs := findClientSigns(grouping.Map(known, (*File).forSigns), requests)
 	switch {
 	case w.config.External[known[0].Name] != nil: // a live source was asked as Envoy
 		signs.Envoy = known[0].Name
 	case w.isInTree(known[0]) && (!signs.HasProxy || signs.APIListener != ""):
 		if others := w.readSiblings(known, signs.APIListener != ""); len(others) > 0 {
-			signs = clientsigns.Find(grouping.Map(slices.Concat(known, others), (*File).forSigns), requests)
+			signs = findClientSigns(grouping.Map(slices.Concat(known, others), (*File).forSigns), requests)
 		}
 	}
 	w.clientSigns.Store(dir, signs)
@@ -262,7 +261,7 @@ func ClientsByFile(files []*File) map[string][]diag.Client {
 	return clients
 }
 
-func (f *File) forSigns() clientsigns.File {
+func (f *File) forSigns() signedFile {
 	isBootstrapTemplate := f.Unevaluated() && skim.ContainsAny(f.Data, "static_resources", "dynamic_resources")
-	return clientsigns.File{File: f.File, Options: &f.Profile.Validation, IsBootstrapTemplate: isBootstrapTemplate}
+	return signedFile{File: f.File, Options: &f.Profile.Validation, IsBootstrapTemplate: isBootstrapTemplate}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/check/obstacle"
-	"github.com/edsctl/edsctl/internal/project/clientsigns"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -25,7 +24,7 @@ func ClientNotes(files ...*File) diag.Notes { return clientNotes(files, nil) }
 
 // CheckedClientNotes is ClientNotes for the directories of some of an inventory's files. It adds what Envoy would reject there.
 func (inv *Inventory) CheckedClientNotes(files []*File) diag.Notes {
-	directories := grouping.Set(files, func(f *File) *clientsigns.Signs { return f.signs })
+	directories := grouping.Set(files, func(f *File) *clientSigns { return f.signs })
 	var judged []validate.Resource
 	for _, f := range inv.Files {
 		if directories[f.signs] && f.isInferredGRPC() && !f.isForEnvoyToo() && !f.Referenced {

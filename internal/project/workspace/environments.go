@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/project/istio"
-	"github.com/edsctl/edsctl/internal/project/meshgroup"
 	"github.com/edsctl/edsctl/internal/project/rendering"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -22,7 +22,7 @@ import (
 
 // Environment is one imaginary cluster: the plain files, and some of the renderings.
 type Environment struct {
-	*meshgroup.Group
+	*meshGroup
 	// Translation is nil if there are no objects or their translation failed.
 	Translation *istio.Translation
 
@@ -32,8 +32,8 @@ type Environment struct {
 }
 
 func (w *Workspace) environments() []*Environment {
-	groups := meshgroup.Of(w.config.Renderings, w.config.OtherRenderings, w.scan)
-	return grouping.Map(groups, func(g *meshgroup.Group) *Environment { return &Environment{Group: g} })
+	groups := meshGroupsOf(w.config.Renderings, w.config.OtherRenderings, w.scan)
+	return grouping.Map(groups, func(g *meshGroup) *Environment { return &Environment{meshGroup: g} })
 }
 
 // Sidecars returns the callers of the environment.
@@ -70,7 +70,7 @@ func (w *Workspace) translate(ctx context.Context, files []*File, args []string)
 
 	translated := slices.ContainsFunc(mesh.Environments, func(e *Environment) bool { return e.Translation != nil })
 	for _, e := range mesh.Environments {
-		if translated && errors.As(e.err, new(istio.OptionError)) { // another environment has the workload
+		if translated && errors.As(e.err, new(outcome.ArgumentError)) { // another environment has the workload
 			e.notes = diag.Notes{diag.Notef("objects-unchecked", "%s was not translated: %v", e.Name, e.err)}
 			e.err = nil
 		}

@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
-	"github.com/edsctl/edsctl/internal/project/clientsigns"
 	"github.com/edsctl/edsctl/internal/project/istio"
 	"github.com/edsctl/edsctl/internal/project/rendering"
 	"github.com/edsctl/edsctl/internal/text/k8s"
@@ -52,7 +51,7 @@ type File struct {
 	template *template              // nil for most files
 	notes    diag.Notes             // about text that was ignored
 	// signs is set if the file's directory has decided its client.
-	signs *clientsigns.Signs
+	signs *clientSigns
 	// responses is set by groupResponses, to the same value for all linked files.
 	responses *validate.Responses
 	// standIns name the referenced files that were not read as expected, such as templates that were read for missing files.

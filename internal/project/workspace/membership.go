@@ -7,7 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/check/standing"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/files/settings"
 	"github.com/edsctl/edsctl/internal/project/plan"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -135,7 +135,7 @@ func (w *Workspace) addEnvironments(v *Validation, files []*File) {
 	environments := w.Environments(files)
 	for i := range v.Findings {
 		f := &v.Findings[i]
-		if f.Rule != standing.Rule {
+		if f.Rule != assertion.FailedRule {
 			f.Environments = environments.Of(f.File, f.Resource)
 		}
 	}

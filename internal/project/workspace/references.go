@@ -13,7 +13,6 @@ import (
 
 	"github.com/edsctl/edsctl/internal/files/checkout"
 	"github.com/edsctl/edsctl/internal/files/input"
-	"github.com/edsctl/edsctl/internal/project/focus"
 	"github.com/edsctl/edsctl/internal/project/rendering"
 )
 
@@ -41,7 +40,7 @@ func (w *Workspace) readFirst(from, name string, candidates iter.Seq[string]) (s
 	for place := range candidates {
 		candidate := w.focus.Spell(place)
 		if w.focus.Omits(candidate) {
-			return candidate, nil, focus.ErrOtherAssignment
+			return candidate, nil, errOtherAssignment
 		}
 
 		data, err := w.readRegular(candidate)

@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/project"
-	"github.com/edsctl/edsctl/internal/project/focus"
 	"github.com/edsctl/edsctl/internal/project/plan"
 	"github.com/edsctl/edsctl/internal/text/k8s"
 	"github.com/edsctl/edsctl/internal/text/placeholder"
@@ -58,7 +57,7 @@ type text struct {
 // newSearch reads the project around some arguments, apart from the files that are known already. walked are the user's paths.
 func (w *Workspace) newSearch(ctx context.Context, arguments []project.Argument, known, walked []string, keys keyUses) *search {
 	s := &search{Workspace: w.derive(), topics: plan.NewTopics(), keyUses: keys, unreadable: &sync.Map{}}
-	s.focus = focus.New(w.config.Input.Tree, w.scope)
+	s.focus = newSearchFocus(w.config.Input.Tree, w.scope)
 	s.focus.AddFiles(known...)
 	if w.config.Place.Of != "" {
 		s.focus.Redirect(w.config.Place.Of, arguments[0].Name)

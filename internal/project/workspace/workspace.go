@@ -8,11 +8,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/edsctl/edsctl/internal/check/standing"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/files/settings"
 	"github.com/edsctl/edsctl/internal/project"
-	"github.com/edsctl/edsctl/internal/project/focus"
-	"github.com/edsctl/edsctl/internal/project/nodeoptions"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -53,7 +51,7 @@ type Config struct {
 	Settings       *settings.File
 	ExcludedByFlag func(name string) bool
 	// Assertions are those of the settings, or nil. Validate checks them only as far as AssertionScope says.
-	Assertions     *standing.Assertions
+	Assertions     *assertion.Declared
 	AssertionScope AssertionScope
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
 	Root string
@@ -121,8 +119,8 @@ type Workspace struct {
 
 	clients       map[string]*File // linked versions of files, by absolute path; see WithClustersFor
 	misshapen     Misshapen
-	nodes         *nodeoptions.Finder
-	focus         *focus.Focus
+	nodes         *nodeFinder
+	focus         *searchFocus
 	members       *sync.Map // the names of the environments of each plan.Member that has been linked, with its absolute path
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
@@ -194,7 +192,7 @@ func newWorkspace(c Config) *Workspace {
 	scope := &checkout.Scope{}
 	read := func(name string) ([]byte, error) { return readRegular(c.Input.Tree, name, c.Input.MaxBytes) }
 	return &Workspace{
-		nodes:    &nodeoptions.Finder{Tree: c.Input.Tree, Read: read, Override: c.Node},
+		nodes:    &nodeFinder{Tree: c.Input.Tree, Read: read, Override: c.Node},
 		projects: project.New(scope, project.Options{Input: c.Input, Settings: c.Settings, Directory: c.Directory}),
 		config:   c, scope: scope, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, templates: map[string]map[string][]string{},

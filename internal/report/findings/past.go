@@ -5,14 +5,14 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/report/layout"
-	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // After returns the validation as the end of a recording.
-func (v *Validation) After(past monitor.Ending) *Validation {
+func (v *Validation) After(past outcome.Ending) *Validation {
 	end := *v
 	end.past = &past
 	return &end

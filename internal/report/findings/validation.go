@@ -5,10 +5,10 @@ import (
 	"io"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
-	"github.com/edsctl/edsctl/internal/task/fetch/monitor"
 	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -36,7 +36,7 @@ type Validation struct {
 	// Identities, if set, has for each of Findings what identifies it to GitLab.
 	Identities []string
 
-	past        *monitor.Ending // nil unless the report is about the end of a recording
+	past        *outcome.Ending // nil unless the report is about the end of a recording
 	omitsEnding bool
 }
 

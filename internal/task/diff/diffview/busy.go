@@ -7,8 +7,8 @@ import (
 	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/diff/gate"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 )
 
 func (row *shiftRow) busyCell() layout.Cell {
@@ -21,7 +21,7 @@ func (row *shiftRow) busyCell() layout.Cell {
 // dependsOnLoad reports whether the load visibly changes the figures of a listed endpoint.
 func dependsOnLoad(t *diff.Traffic) bool {
 	return slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool {
-		return busyshare.Differ(e.Before, e.UnderLoad().Before) || busyshare.Differ(e.After, e.UnderLoad().After)
+		return shares.BusyDiffer(e.Before, e.UnderLoad().Before) || shares.BusyDiffer(e.After, e.UnderLoad().After)
 	})
 }
 
@@ -38,6 +38,6 @@ func idleCaveat(subjects []gate.Subject) string {
 // movesOnlyUnderLoad reports whether a change, such as one of the bias, moves traffic between busy hosts but not idle ones.
 func movesOnlyUnderLoad(t *diff.Traffic) bool {
 	return slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool {
-		return math.Abs(e.Delta) < report.RoundingError && busyshare.Differ(e.Busy.Before, e.Busy.After)
+		return math.Abs(e.Delta) < report.RoundingError && shares.BusyDiffer(e.Busy.Before, e.Busy.After)
 	})
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/simulate/simulateview"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -159,8 +159,8 @@ func shiftRemarks(t *diff.Traffic) (lines []string) {
 	if t.Others.Count > 0 {
 		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", escape.Count(t.Others.Count, "other endpoint"), layout.Signed(t.Others.Delta)))
 	}
-	if dependsOnLoad(t) && busyshare.Visible(t.After) {
-		lines = append(lines, busyshare.Summary(t.After))
+	if dependsOnLoad(t) && shares.BusyVisible(t.After) {
+		lines = append(lines, shares.BusySummary(t.After))
 	}
 	if t.KeysMoved != nil {
 		lines = append(lines, phrase.Share(*t.KeysMoved)+" of the hash keys move to another endpoint")

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/edsctl/edsctl/internal/check/standing"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 )
 
@@ -17,7 +17,7 @@ func withoutRepeats(reasons []result.Reason) (kept []result.Reason) {
 		if r.Kind == result.ReasonRejected { // each error is named
 			key[2] = strconv.Itoa(r.Line)
 		}
-		if r.Kind == standing.Rule { // and so is each assertion
+		if r.Kind == assertion.FailedRule { // and so is each assertion
 			key[2] = r.Message
 		}
 		if c := r.Change; c != nil {

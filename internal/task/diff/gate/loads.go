@@ -7,9 +7,9 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/internal/traffic/hostload"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 )
 
 // judgeLoad applies a policy to the loads of a result. It returns the highest one that is certain, if there is any.
@@ -92,7 +92,7 @@ func routeFailsLike(r *result.Result, load result.Reason, limit float64) bool {
 }
 
 // The load is not known, so a limit that only the shares under load exceed gives a review.
-const checkBusy = "the endpoints can serve their shares under load; " + busyshare.Remedy
+const checkBusy = "the endpoints can serve their shares under load; " + shares.BusyRemedy
 
 // busyShift returns a harm if some traffic exceeds the limit only under load. idle is its shift otherwise.
 func busyShift(r *result.Result, t *diff.Traffic, idle float64, limit *float64) []trafficHarm {

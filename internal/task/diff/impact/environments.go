@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/check/standing"
+	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/internal/files/settings"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/project/workspace"
@@ -93,7 +93,7 @@ type breachID struct {
 	isCertain  bool
 }
 
-func idOfBreach(b standing.Breach) breachID {
+func idOfBreach(b assertion.Breach) breachID {
 	id := breachID{assertion: b.Assertion, isCertain: b.Unknown == nil}
 	if b.Resource != nil {
 		id.file, id.name = b.Resource.File, b.Resource.Name
@@ -102,7 +102,7 @@ func idOfBreach(b standing.Breach) breachID {
 }
 
 // isAboutName reports whether a breach may be about the assignment that the user has named, if any.
-func (p *placement) isAboutName(b standing.Breach) bool {
+func (p *placement) isAboutName(b assertion.Breach) bool {
 	switch {
 	case p.Name == "":
 		return true
@@ -142,7 +142,7 @@ func (p *placement) brokenAssertions(before, after side.Side) (results []*result
 	return results, nil
 }
 
-func (p *placement) resultOf(b standing.Breach, f diag.Finding) *result.Result {
+func (p *placement) resultOf(b assertion.Breach, f diag.Finding) *result.Result {
 	r := result.New(cmp.Or(f.Resource, b.Pattern), "", f.File)
 	r.Environments = p.declared(b.Environments)
 	r.IsUnlisted = len(r.Environments) == 0

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/check/obstacle"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/internal/traffic/outage"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -62,12 +62,12 @@ func (r *Result) SettledTraffic() []diff.Traffic {
 
 // UnderLoad returns the traffic between busy hosts, or nil if the load makes no difference.
 func UnderLoad(t *diff.Traffic) *diff.Traffic {
-	loadMatters := busyshare.Visible(t.Before) || busyshare.Visible(t.After)
+	loadMatters := shares.BusyVisible(t.Before) || shares.BusyVisible(t.After)
 	if !loadMatters || !IsAccepted(t) {
 		return nil
 	}
 	busy := new(*t)
-	busy.Before, busy.After = busyshare.Apply(t.Before), busyshare.Apply(t.After)
+	busy.Before, busy.After = shares.WhenBusy(t.Before), shares.WhenBusy(t.After)
 	return busy
 }
 

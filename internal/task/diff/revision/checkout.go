@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/internal/files/gittree"
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/project/rendering"
-	"github.com/edsctl/edsctl/internal/task/diff/moved"
 )
 
 // Checkout is what git knows about a change. Its names are relative to the working directory.
@@ -58,7 +57,7 @@ func (o *Options) origins(ctx context.Context, changed []string, renamedFrom map
 		return nil
 	}
 
-	change := moved.Change{Old: o.Base, New: o.Config.Input.Tree, Files: changed, RenamedFrom: map[string]string{}}
+	change := fileMoves{Old: o.Base, New: o.Config.Input.Tree, Files: changed, RenamedFrom: map[string]string{}}
 	for to, from := range renamedFrom {
 		change.RenamedFrom[o.Base.Rel(to)] = o.Base.Rel(from)
 	}

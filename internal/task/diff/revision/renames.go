@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/internal/files/gittree"
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/project/rendering"
-	"github.com/edsctl/edsctl/internal/task/diff/moved"
 )
 
 // This file lets the settings of the base follow the files that a change renames.
@@ -50,7 +49,7 @@ func (o *Options) followExcluded(ctx context.Context, changes gittree.Changes) {
 
 	candidates := grouping.Where(changed, func(name string) bool { return was.Excluded(name) || now.Excluded(name) })
 	var moves []folderMove
-	for to, from := range (moved.Change{Old: o.Base, New: o.Config.Input.Tree, Files: candidates}).Origins(ctx, isNewlyExcluded) {
+	for to, from := range (fileMoves{Old: o.Base, New: o.Config.Input.Tree, Files: candidates}).Origins(ctx, isNewlyExcluded) {
 		moves = append(moves, moveBehind(o.Base.Abs(from), o.Base.Abs(to)))
 	}
 	moves = slices.DeleteFunc(grouping.Distinct(moves), func(m folderMove) bool {

@@ -18,7 +18,6 @@ import (
 	"github.com/edsctl/edsctl/internal/files/settings"
 	"github.com/edsctl/edsctl/internal/project"
 	"github.com/edsctl/edsctl/internal/project/workspace"
-	"github.com/edsctl/edsctl/internal/task/diff/moved"
 	"github.com/edsctl/edsctl/internal/text/placeholder"
 	"github.com/edsctl/edsctl/internal/text/plaintext"
 )
@@ -78,7 +77,7 @@ func (o *Options) newSettings(ctx context.Context) (*settings.File, error) {
 // checkEnvironments fails if the new side lacks a path that its settings list. A path whose files are deleted goes to s.DeletedPaths.
 func (o *Options) checkEnvironments(ctx context.Context, s *Sides) error {
 	origins := sync.OnceValue(func() []string {
-		change := moved.Change{Old: o.Base, New: s.New.Config.Input.Tree, Files: s.Checkout.Changed}
+		change := fileMoves{Old: o.Base, New: s.New.Config.Input.Tree, Files: s.Checkout.Changed}
 		return slices.Collect(maps.Values(change.Origins(ctx, func(string) bool { return true })))
 	})
 	isDeleted := func(name string) bool {

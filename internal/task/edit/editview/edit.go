@@ -93,7 +93,7 @@ func editDetails(r *rewrite.Report, verbose bool) (page layout.Blocks) {
 	return page
 }
 
-func movesTraffic(e *diff.EditEffect) bool {
+func movesTraffic(e *rewrite.Effect) bool {
 	return e.NewVerdict == diag.Accept && slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return diffview.ShowsEffect(*t) })
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/diff/diffview"
 	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
-	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/internal/traffic/outage"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -27,7 +26,7 @@ func editSummary(r *rewrite.Report) (page layout.Blocks) {
 }
 
 // effectInBrief says how much of an assignment's traffic moves and fails, for the client and subset that are affected most.
-func effectInBrief(name string, effects []diff.EditEffect) (parts []string) {
+func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
 	var moved float64
 	var worst outage.Loss
 	for _, e := range layout.PointersTo(effects) {

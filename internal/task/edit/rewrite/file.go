@@ -15,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/edit/author"
-	"github.com/edsctl/edsctl/internal/task/edit/referrer"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -31,11 +30,11 @@ type File struct {
 
 	ws         *workspace.Workspace
 	in         *input.File
-	report     *validate.Report   // computed on first use
-	isFilled   bool               // see FillPlaceholders
-	withRoutes bool               // the edit changes routes
-	gaining    []string           // the clusters to which those routes send more requests
-	referrer   *referrer.Referrer // of an Output
+	report     *validate.Report // computed on first use
+	isFilled   bool             // see FillPlaceholders
+	withRoutes bool             // the edit changes routes
+	gaining    []string         // the clusters to which those routes send more requests
+	referrer   *Referrer        // of an Output
 	isOutput   bool
 	accepted   *eds.File // a version that Review found every client to accept
 

@@ -43,7 +43,7 @@ func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outag
 			outages = append(outages, refusal)
 		}
 	}
-	r.Effects = diff.MergeEffects(r.Effects)
+	r.Effects = mergeEffects(r.Effects)
 	return outages
 }
 
@@ -56,7 +56,7 @@ type judgement struct {
 
 	changes  *diff.Result
 	update   *hostload.Update
-	effects  []diff.EditEffect
+	effects  []Effect
 	concerns []concern
 	doubts   []hostload.Doubt
 	unserved []viewpoint // whose requests lose their last host
@@ -121,8 +121,8 @@ func (j *judgement) hostWarnings() (warnings diag.Notes) {
 }
 
 // compare records the concerns of a viewpoint, and returns its shares as diff shows them.
-func (j *judgement) compare(v viewpoint) (diff.EditEffect, error) {
-	effect := diff.EditEffect{Assignment: j.was.Name, Subset: v.subset}
+func (j *judgement) compare(v viewpoint) (Effect, error) {
+	effect := Effect{Assignment: j.was.Name, Subset: v.subset}
 	if c := j.now.Cluster; c != nil && c.Message.GetName() != j.was.Name {
 		effect.Cluster = c.Message.GetName()
 	}

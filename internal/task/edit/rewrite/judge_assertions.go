@@ -3,7 +3,6 @@ package rewrite
 import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/check/assertion"
-	"github.com/edsctl/edsctl/internal/check/standing"
 	"github.com/edsctl/edsctl/internal/files/settings"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -14,7 +13,7 @@ import (
 // repair may take several steps.
 func (f *File) judgeAssertions(after *eds.File, v *Verdict) (refusal *Refusal) {
 	now, err := f.ws.BreachesIn(after, f.Profile)
-	var was []standing.Breach
+	var was []assertion.Breach
 	if len(now) > 0 {
 		was, err = f.ws.BreachesIn(f.File.File, f.Profile)
 	}
@@ -26,8 +25,8 @@ func (f *File) judgeAssertions(after *eds.File, v *Verdict) (refusal *Refusal) {
 		assertion *settings.Assertion
 		name      string
 	}
-	identify := func(b standing.Breach) identity { return identity{b.Assertion, b.Resource.Name} }
-	wasFalse := grouping.Set(grouping.Where(was, func(b standing.Breach) bool { return b.Unknown == nil }), identify)
+	identify := func(b assertion.Breach) identity { return identity{b.Assertion, b.Resource.Name} }
+	wasFalse := grouping.Set(grouping.Where(was, func(b assertion.Breach) bool { return b.Unknown == nil }), identify)
 
 	for _, b := range now {
 		switch finding := f.ws.FindingOf(b); {

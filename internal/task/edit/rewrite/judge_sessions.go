@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
-	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/internal/traffic/hostload"
 	"github.com/edsctl/edsctl/internal/traffic/route"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -21,7 +20,7 @@ func (j *judgement) sessionNotes() diag.Notes {
 }
 
 // idlesHost reports whether one of Envoy's hosts starts to drain, or stays listed and loses its whole share.
-func idlesHost(e diff.EditEffect) bool {
+func idlesHost(e Effect) bool {
 	if e.Client != diag.Envoy.String() {
 		return false
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/internal/project/workspace"
-	"github.com/edsctl/edsctl/internal/task/edit/referrer"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -31,14 +30,14 @@ func OpenOutputs(ctx context.Context, c workspace.Config, contents map[string][]
 		}
 	}
 	slices.SortFunc(replaced, func(a, b *workspace.File) int { return cmp.Compare(a.Name, b.Name) })
-	nearby, err := referrer.LinkUnsaved(ctx, c, contents)
+	nearby, err := LinkUnsaved(ctx, c, contents)
 	if err != nil {
 		return nil, err
 	}
 
 	// The clusters of the old versions count too, because the new ones may lack their names.
 	before := ws.Around(ctx, grouping.Map(replaced, func(f *workspace.File) string { return f.Name }))
-	uses, referrers := workspace.UsesIn(slices.Concat(nearby.Files, before.Files)), referrer.In(nearby.Files)
+	uses, referrers := workspace.UsesIn(slices.Concat(nearby.Files, before.Files)), ReferrersIn(nearby.Files)
 	files := map[string]*File{}
 	for name := range contents {
 		f := &File{ws: ws.WithClustersFor(name, uses), referrer: referrers[workspace.AbsPath(name)], isOutput: true, withRoutes: true}

@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/phrase"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
-	"github.com/edsctl/edsctl/internal/traffic/diff"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -13,7 +12,7 @@ import (
 type Report struct {
 	File    string
 	Changes []Changes
-	Effects []diff.EditEffect
+	Effects []Effect
 	Notes   diag.Notes // besides those of the effects
 	// Unapplied are the parts of the edit that a running Envoy does not apply. In a summary, they include the new warnings.
 	Unapplied []diag.Finding
@@ -50,7 +49,7 @@ const exactUnderLoad = "to make the share exact under load, use round_robin, or 
 
 // AddShares puts the shares that a shift has reached before the changes that it took.
 func (r *Report) AddShares(outcomes []Traffic) {
-	var shares []Changes
+	var reached []Changes
 	for _, t := range outcomes {
 		result, move := t.Result, t.Moves[0]
 		under := phrase.Client(result.Client) + ", " + result.Policy
@@ -61,15 +60,15 @@ func (r *Report) AddShares(outcomes []Traffic) {
 			under += ", " + string(t.Mode)
 		}
 		after := phrase.Share(move.After)
-		if busyshare.Differ(move.After, move.Busy) {
-			after = busyshare.Range(move.After, move.Busy)
+		if shares.BusyDiffer(move.After, move.Busy) {
+			after = shares.BusyRange(move.After, move.Busy)
 			r.Notes.Add(diag.Note{Code: "exact-under-load", Text: exactUnderLoad})
 		}
 		share := diag.Notef("share", "share of %s: %s -> %s (%s)", move.Of, phrase.Share(move.Before), after, under)
-		shares = append(shares, Changes{result.Name, diag.Notes{share}})
+		reached = append(reached, Changes{result.Name, diag.Notes{share}})
 		if t.Mode != WeightedMode { // which repeats them
 			r.Notes = append(r.Notes, result.Notes.WithAdvice(nil)...)
 		}
 	}
-	r.Changes = append(shares, r.Changes...)
+	r.Changes = append(reached, r.Changes...)
 }

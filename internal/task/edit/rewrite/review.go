@@ -7,7 +7,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
-	"github.com/edsctl/edsctl/internal/check/baseline"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -153,7 +152,7 @@ func countWarnings(r *validate.Report) counts {
 }
 
 func filter(r *validate.Report, keep func(diag.Finding) bool) []diag.Finding {
-	kept := baseline.Distinct(grouping.Where(r.Findings, keep))
+	kept := distinctFindings(grouping.Where(r.Findings, keep))
 	validate.Sort(kept)
 	return kept
 }

@@ -6,7 +6,6 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/shallow"
-	"github.com/edsctl/edsctl/internal/task/edit/weightscale"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -22,7 +21,7 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 		}
 	}
 
-	byPriority := map[uint32][]weightscale.Weight{}
+	byPriority := map[uint32][]scaledWeight{}
 	for g, group := range cla.GetEndpoints() {
 		priority := group.GetPriority()
 		if !affected[priority] {
@@ -35,17 +34,17 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 			continue
 		}
 
-		if p.endpointWeights == nil && !weightscale.Scale(endpoints) {
+		if p.endpointWeights == nil && !scaleWeights(endpoints) {
 			return nil, false
 		}
 		// A locality without a weight gets no traffic, and must not start to.
 		if !p.keepsSplit && group.GetLoadBalancingWeight().GetValue() > 0 {
-			byPriority[priority] = append(byPriority[priority], weightscale.Weight{Field: &group.LoadBalancingWeight, Factor: growth, IsSelected: growth != 1})
+			byPriority[priority] = append(byPriority[priority], scaledWeight{Field: &group.LoadBalancingWeight, Factor: growth, IsSelected: growth != 1})
 		}
 	}
 
 	for _, weights := range byPriority {
-		if !weightscale.Scale(weights) {
+		if !scaleWeights(weights) {
 			return nil, false
 		}
 	}
@@ -54,12 +53,12 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 
 // weightsIn returns the weights of a group's endpoints with their factors, and the factor by which the group as a whole
 // grows unless it keeps its share.
-func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, shares sides, factor float64) (endpoints []weightscale.Weight, growth float64) {
+func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, shares sides, factor float64) (endpoints []scaledWeight, growth float64) {
 	factors := sides{rest: 1, selection: factor}
 	var totals sides
 	for i, e := range cla.Endpoints[g].GetLbEndpoints() {
 		side := p.side(selector.Ref{Group: g, Index: i})
-		endpoints = append(endpoints, weightscale.Weight{Field: &e.LoadBalancingWeight, Factor: factors[side], IsSelected: side == selection})
+		endpoints = append(endpoints, scaledWeight{Field: &e.LoadBalancingWeight, Factor: factors[side], IsSelected: side == selection})
 		totals[side] += float64(endpoints[i].Value())
 	}
 

@@ -112,14 +112,3 @@ func assignmentsProto(w io.Writer, format eds.Format, list []Assignment) error {
 	_, err = w.Write(data)
 	return err
 }
-
-// shortVersion cuts versions that are hashes, of which the beginning is enough, and any that are very long: istiod's begin
-// with the time, and differ at the end.
-func shortVersion(v string) string {
-	const most = 40
-	isHash := strings.Trim(v, "0123456789abcdefABCDEF") == ""
-	if r := []rune(v); len(r) > most || isHash && len(r) > 16 {
-		return string(r[:12]) + "..."
-	}
-	return v
-}

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 )
 
@@ -29,7 +30,7 @@ const ofAssignment, ofLocality = 2, 4
 func assignmentColumns(rows []assignmentRow) []assignmentColumn {
 	columns := []assignmentColumn{
 		{"NAME", "", func(r *assignmentRow) string { return r.of.Name }},
-		{"VERSION", "version", func(r *assignmentRow) string { return shortVersion(r.of.Version) }},
+		{"VERSION", "version", func(r *assignmentRow) string { return report.ShortVersion(r.of.Version) }},
 		{"PRIORITY", "priority", func(r *assignmentRow) string { return r.priority }},
 		{"LOCALITY", "locality", func(r *assignmentRow) string { return r.locality }},
 		{"ADDRESS", "", func(r *assignmentRow) string { return r.address }},

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/text/redact"
 )
@@ -40,8 +41,8 @@ func ClientConfigs(w io.Writer, configs []xds.ClientConfig, names []string, o la
 				status.Style = layout.Bold | layout.Red
 			}
 			g.Rows = append(g.Rows, []layout.Cell{
-				layout.TextCell(c.Node.GetId()), layout.TextCell(cmp.Or(c.Scope, "-")), layout.TextCell(shortType(r.TypeURL)), layout.TextCell(r.Name),
-				status, layout.TextCell(cmp.Or(shortVersion(r.Version), "-")), layout.TextCell(updated), layout.TextCell(reason),
+				layout.TextCell(c.Node.GetId()), layout.TextCell(cmp.Or(c.Scope, "-")), layout.TextCell(report.ShortType(r.TypeURL)), layout.TextCell(r.Name),
+				status, layout.TextCell(cmp.Or(report.ShortVersion(r.Version), "-")), layout.TextCell(updated), layout.TextCell(reason),
 			})
 		}
 	}

@@ -1,2 +1,2 @@
-// Package eventview writes what fetch, watch, replay and serve receive or send: assignments, and a line for each event.
+// Package eventview writes what fetch, watch and replay receive or send: assignments, and a line for each event.
 package eventview

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/live/xds"
+	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/text/redact"
 )
@@ -49,7 +50,7 @@ func (t anyTypes) FindMessageByURL(url string) (protoreflect.MessageType, error)
 }
 
 func eventText(ev *xds.Event) string {
-	kind := shortType(ev.TypeURL)
+	kind := report.ShortType(ev.TypeURL)
 	switch ev.Kind {
 	case xds.Opened:
 		return "open " + ev.Method
@@ -99,15 +100,12 @@ func sentText(ev *xds.Event, kind string) string {
 	return text
 }
 
-// shortType is the last element of a type URL.
-func shortType(url string) string { return url[strings.LastIndex(url, ".")+1:] }
-
 // Reason is the line of a client's refusal that tells why, without the messages that C++ prints into it: Envoy's text about
 // a constraint begins with a message and ends with the reason, others begin with the reason.
 func Reason(text string) string {
 	const marker = "goo.gle/debug"
 	if strings.HasPrefix(text, marker) {
-		return lastLine(text)
+		return report.LastLine(text)
 	}
 	text, _, _ = strings.Cut(text, marker)
 	text = strings.TrimRight(text, ": ")

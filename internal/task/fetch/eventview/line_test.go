@@ -1,6 +1,10 @@
 package eventview
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/edsctl/edsctl/internal/report"
+)
 
 func TestShortVersion(t *testing.T) {
 	tests := []struct{ version, want string }{
@@ -12,7 +16,7 @@ func TestShortVersion(t *testing.T) {
 		{"ééééééééééééééééééééééééééééééééééééééééé", "éééééééééééé..."},
 	}
 	for _, tt := range tests {
-		if got := shortVersion(tt.version); got != tt.want {
+		if got := report.ShortVersion(tt.version); got != tt.want {
 			t.Errorf("shortVersion(%q) = %q, want %q", tt.version, got, tt.want)
 		}
 	}

@@ -122,14 +122,14 @@ func (c *Change) lines(p layout.Palette) (lines []string) {
 func Watch(w io.Writer, format string, l *WatchLine, o layout.Options) error {
 	l = redact.Report(l)
 	if format == "ndjson" {
-		return writeLine(w, l.asJSON())
+		return report.WriteJSONLine(w, l.asJSON())
 	}
 	p := layout.Palette(o.Color)
 	name := l.Name
 	if name == "" {
 		name = "-"
 	}
-	version := shortVersion(l.Version)
+	version := report.ShortVersion(l.Version)
 	if version == "" {
 		version = "-"
 	}

@@ -3,6 +3,7 @@ package monitor
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/check/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -54,19 +55,9 @@ func (p *Problems) add(severity diag.Severity, name, rule string) {
 	p.findings = append(p.findings, diag.Finding{Severity: severity, Resource: name, Rule: rule})
 }
 
-// Ending is what has become of the problems by the end of a recording.
-type Ending struct {
-	Errors, Warnings int      // that are over
-	Stalled          []string // the assignments that failed to arrive or expired, and still have no endpoints
-	IsLooping        bool     // the server still resends the same content
-}
-
-// IsCalm reports whether there is nothing to add to the final findings.
-func (e Ending) IsCalm() bool { return e.Errors+e.Warnings+len(e.Stalled) == 0 && !e.IsLooping }
-
 // End compares the problems with the watcher's last state and the final report.
-func (p *Problems) End(w *Watcher, final *validate.Report) Ending {
-	end := Ending{IsLooping: p.loops > 0 && w.isRepeating()}
+func (p *Problems) End(w *Watcher, final *validate.Report) outcome.Ending {
+	end := outcome.Ending{IsLooping: p.loops > 0 && w.isRepeating()}
 	isSilent := w.current().tracker.Responses == 0
 	for _, name := range w.subscriptions() {
 		isUndelivered := p.silences > 0 && w.Checker.shows(name) && !w.hasAssignment(name) && !w.holds(name)

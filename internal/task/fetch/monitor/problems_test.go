@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -33,10 +34,10 @@ func TestFaultsOfTheServerLastUntilTheyEnd(t *testing.T) {
 	wrongType := func(s *session) { s.ignore(xds.AssignmentURL(xds.V2)).wait(time.Minute) }
 	for name, c := range map[string]struct {
 		fault func(*session)
-		want  Ending
+		want  outcome.Ending
 	}{
-		"loop":       {loop, Ending{IsLooping: true}},
-		"wrong type": {wrongType, Ending{Stalled: []string{"web"}}},
+		"loop":       {loop, outcome.Ending{IsLooping: true}},
+		"wrong type": {wrongType, outcome.Ending{Stalled: []string{"web"}}},
 	} {
 		s := newSession(t)
 		var p Problems
@@ -48,7 +49,7 @@ func TestFaultsOfTheServerLastUntilTheyEnd(t *testing.T) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 		s.reconnect().eds(oneHost)
-		if got := p.End(s.w, &validate.Report{}); !reflect.DeepEqual(got, Ending{Warnings: 1}) {
+		if got := p.End(s.w, &validate.Report{}); !reflect.DeepEqual(got, outcome.Ending{Warnings: 1}) {
 			t.Errorf("%s: got %+v after the repair, want one warning that is over", name, got)
 		}
 	}

@@ -69,7 +69,7 @@ func (s Subject) simulateModes(o *simulate.Options) (*simulate.Result, error) {
 	if err != nil {
 		return result, err
 	}
-	result.Labels = shares.Of(result)
+	result.Labels = shares.ByLabel(result)
 
 	if !s.lacksLocalityMode(result, o) {
 		return result, nil
@@ -77,7 +77,7 @@ func (s Subject) simulateModes(o *simulate.Options) (*simulate.Result, error) {
 
 	weighted, err := s.Simulate(sharesOnly(o).WithLocalityWeights())
 	if err == nil && !weighted.SameShares(result) {
-		weighted.Labels = shares.Of(weighted)
+		weighted.Labels = shares.ByLabel(weighted)
 		result.LocalityWeighted = weighted
 	}
 	return result, err

@@ -6,7 +6,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/internal/traffic/localityweight"
+	"github.com/edsctl/edsctl/internal/traffic/hostload"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -95,7 +95,7 @@ func movesTraffic(s *Subject, r *simulate.Result, position int) (bool, error) {
 
 // noteLocalityWeight adds a note if a what-if that moves nothing weights all hosts of a weighted locality.
 func noteLocalityWeight(change simulate.Change, r *simulate.Result) {
-	if change.Kind == simulate.SetWeight && localityweight.MayBeMeant(change.Selector, groupsOf(r)) {
+	if change.Kind == simulate.SetWeight && hostload.MayMeanLocalityWeight(change.Selector, groupsOf(r)) {
 		const text = "the new weight of each endpoint in %s moves no traffic; to change the locality's own weight, use --set-locality-weight"
 		r.AddNotes(diag.Notef("locality-has-weight", text, change.Selector))
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/report/layout"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -26,7 +26,7 @@ func simulationCSV(w io.Writer, s *Simulation, _ layout.Options) error {
 		rated = rated || r.RPS > 0
 		clustered = clustered || len(r.Clusters) > 0
 		weighted = weighted || r.LocalityWeighted != nil
-		busy = busy || busyshare.Visible(r)
+		busy = busy || shares.BusyVisible(r)
 		supposed = supposed || len(r.WhatIfs) > 0
 	}
 	out := csv.NewWriter(w)

@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/report/htmlreport"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/simulate/scenario"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -195,7 +195,7 @@ func (t shareTable) endpointGrid() layout.Grid {
 		column("change", func(e endpoint) layout.Cell { return layout.ChangeCell(visibleChange(t[0].shareOf(e), e.Share)) })
 	}
 
-	if busyshare.Visible(r) {
+	if shares.BusyVisible(r) {
 		column(BusyTitle, func(e endpoint) layout.Cell { return layout.ShareCell(e.ShareUnderLoad()) })
 	}
 	if hasRetries(r) {

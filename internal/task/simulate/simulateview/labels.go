@@ -22,9 +22,9 @@ const (
 
 // labelBlocks is the table of the shares by label. It is empty unless the endpoints differ in one.
 func (t shareTable) labelBlocks(m layout.Medium) layout.Blocks {
-	keys := shares.Keys(grouping.Map(t, func(c column) *simulate.Result { return c.result })...)
+	keys := shares.LabelKeys(grouping.Map(t, func(c column) *simulate.Result { return c.result })...)
 	hidden := t.confidentialKeys()
-	keys = slices.DeleteFunc(keys, func(key shares.Key) bool { return hidden[key.Name] })
+	keys = slices.DeleteFunc(keys, func(key shares.LabelKey) bool { return hidden[key.Name] })
 	if len(keys) == 0 {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (t shareTable) labelBlocks(m layout.Medium) layout.Blocks {
 }
 
 // mostChanged keeps the few keys whose shares change most. It takes and returns them by name, which also breaks ties.
-func (t shareTable) mostChanged(keys []shares.Key) []shares.Key {
+func (t shareTable) mostChanged(keys []shares.LabelKey) []shares.LabelKey {
 	if len(keys) <= maxLabelKeys {
 		return keys
 	}
@@ -57,8 +57,8 @@ func (t shareTable) mostChanged(keys []shares.Key) []shares.Key {
 		changes[key.Name] = math.Round(t.largestChange(t.labelRows(key)) / report.RoundingError)
 	}
 
-	ranked := slices.SortedStableFunc(slices.Values(keys), func(a, b shares.Key) int { return cmp.Compare(changes[b.Name], changes[a.Name]) })
-	return slices.SortedFunc(slices.Values(ranked[:maxLabelKeys]), func(a, b shares.Key) int { return cmp.Compare(a.Name, b.Name) })
+	ranked := slices.SortedStableFunc(slices.Values(keys), func(a, b shares.LabelKey) int { return cmp.Compare(changes[b.Name], changes[a.Name]) })
+	return slices.SortedFunc(slices.Values(ranked[:maxLabelKeys]), func(a, b shares.LabelKey) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // largestChange compares the share of each row with that in the preceding column "before". It is 0 without what-ifs.
@@ -92,7 +92,7 @@ func (t shareTable) confidentialKeys() map[string]bool {
 }
 
 // labelRows has a row for each value of a key, and then one for the endpoints that lack it.
-func (t shareTable) labelRows(key shares.Key) (rows []shareRow) {
+func (t shareTable) labelRows(key shares.LabelKey) (rows []shareRow) {
 	prefix := selector.LabelKey(key.Name) + "="
 	for _, v := range key.Values {
 		name := v.Selector

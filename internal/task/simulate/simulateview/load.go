@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/simulate/scenario"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -132,7 +132,7 @@ const BusyTitle = "under load"
 
 // rateRange returns the rate of a share, and that under load if it differs.
 func rateRange(idle, busy, rps float64) string {
-	if !busyshare.Differ(idle, busy) {
+	if !shares.BusyDiffer(idle, busy) {
 		return phrase.RateColumn(idle * rps)
 	}
 	return phrase.RateColumn(idle*rps) + " to " + phrase.RateColumn(busy*rps)

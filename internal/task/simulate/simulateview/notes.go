@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/simulate/scenario"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -57,7 +57,7 @@ func (a *answer) placeNotes(o layout.Options) {
 			}
 		}
 	}
-	if summary := busyshare.Summary(a.Result); summary != "" {
+	if summary := shares.BusySummary(a.Result); summary != "" {
 		a.notes.Add(diag.Note{Code: "under-load", Text: summary})
 	}
 	if a.refusal != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/report/layout"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -95,7 +95,7 @@ func (t shareTable) addShareColumns(m layout.Medium, add addColumn) {
 			add(c.title, cell)
 		}
 
-		if busyshare.Visible(c.result) {
+		if shares.BusyVisible(c.result) {
 			add(BusyTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].busy, rps) })
 		}
 		if hasRetries(c.result) {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/admin/delivery"
 	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/live/source"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/internal/model/subscription"
@@ -53,7 +54,7 @@ type ControlPlane struct {
 // Refusal returns a proxy's error if that is a refusal to ask as that proxy, which could disturb it or expose its secrets.
 // Otherwise it returns nil.
 func Refusal(err error) error {
-	if refusal, ok := errors.AsType[source.ArgumentError](err); ok {
+	if refusal, ok := errors.AsType[outcome.ArgumentError](err); ok {
 		return refusal
 	}
 	return nil

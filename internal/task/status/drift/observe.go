@@ -10,8 +10,7 @@ import (
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 
 	"github.com/edsctl/edsctl/internal/base/parallel"
-	"github.com/edsctl/edsctl/internal/traffic/measured"
-	"github.com/edsctl/edsctl/internal/traffic/observation"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -31,20 +30,20 @@ func (s *holdings) countRequests(status *adminv3.ClusterStatus) {
 }
 
 // observe reads each Envoy again, o.Observe after its first reading.
-func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snapshot, d *decoder) []*observation.Cluster {
-	bySource := make([][]*observation.Cluster, len(sources))
+func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snapshot, d *decoder) []*shares.ObservedCluster {
+	bySource := make([][]*shares.ObservedCluster, len(sources))
 	parallel.For(len(sources), o.Concurrency, func(i int) {
 		defer o.Step()
 		bySource[i] = o.observeProxy(ctx, sources[i], first[i][0], d)
 	})
 
 	observations := slices.Concat(bySource...)
-	observation.FlagDeviations(observations)
+	shares.FlagDeviations(observations)
 	return observations
 }
 
 // observeProxy reads a proxy again, and returns the clusters that have had requests since the first reading.
-func (o *Options) observeProxy(ctx context.Context, source Source, before *snapshot, d *decoder) (clusters []*observation.Cluster) {
+func (o *Options) observeProxy(ctx context.Context, source Source, before *snapshot, d *decoder) (clusters []*shares.ObservedCluster) {
 	if before.unreadable {
 		return nil
 	}
@@ -83,8 +82,8 @@ func (o *Options) observeProxy(ctx context.Context, source Source, before *snaps
 }
 
 // observeCluster returns nil if the cluster had no requests or cannot be simulated.
-func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
-	out := &observation.Cluster{Source: before.source, Cluster: c.name, Seconds: after.taken.Sub(before.taken).Round(time.Millisecond).Seconds()}
+func observeCluster(before, after *snapshot, c *cluster) *shares.ObservedCluster {
+	out := &shares.ObservedCluster{Source: before.source, Cluster: c.name, Seconds: after.taken.Sub(before.taken).Round(time.Millisecond).Seconds()}
 	counts, reset := requestsBetween(before, after, c)
 	for _, n := range counts {
 		out.Requests += n
@@ -102,7 +101,7 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 		before.note(note, c.name)
 	}
 
-	balancer := observation.Balancer{Policy: result.Policy, Hashes: result.HasPick(), Subsets: result.Subset != nil}
+	balancer := shares.Balancer{Policy: result.Policy, Hashes: result.HasPick(), Subsets: result.Subset != nil}
 	untested, assumption := balancer.Limits()
 	switch {
 	case reset:
@@ -114,7 +113,7 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 	case assumption != "":
 		before.note(assumption, c.name)
 	}
-	out.Endpoints = measured.Shares(result.Endpoints, counts)
+	out.Endpoints = shares.Measured(result.Endpoints, counts)
 	return out
 }
 

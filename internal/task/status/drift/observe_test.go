@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edsctl/edsctl/internal/traffic/observation"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 )
 
 func TestObserve(t *testing.T) {
@@ -83,13 +83,13 @@ func TestRandomTrafficIsNotFlagged(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	report := &Report{}
 	for range 200 {
-		o := &observation.Cluster{Requests: requests, Endpoints: slices.Repeat([]observation.Endpoint{{Predicted: 1.0 / endpoints}}, endpoints)}
+		o := &shares.ObservedCluster{Requests: requests, Endpoints: slices.Repeat([]shares.ObservedEndpoint{{Predicted: 1.0 / endpoints}}, endpoints)}
 		for range requests {
 			o.Endpoints[random.IntN(endpoints)].Observed += 1.0 / requests
 		}
 		report.Observations = append(report.Observations, o)
 	}
-	if observation.FlagDeviations(report.Observations); report.Deviations() != 0 {
+	if shares.FlagDeviations(report.Observations); report.Deviations() != 0 {
 		t.Errorf("flagged %d endpoints, want none", report.Deviations())
 	}
 }

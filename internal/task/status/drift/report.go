@@ -6,7 +6,7 @@ import (
 	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/base/canonical"
 	"github.com/edsctl/edsctl/internal/live/source"
-	"github.com/edsctl/edsctl/internal/traffic/observation"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 )
 
 // State summarizes one proxy.
@@ -24,11 +24,11 @@ const (
 
 // Report is the outcome of Run, in the JSON form of the status command.
 type Report struct {
-	Summary      map[State]int          `json:"summary"` // the number of proxies in each state
-	Proxies      []*Proxy               `json:"proxies"`
-	Problems     []*Problem             `json:"problems"`
-	Observations []*observation.Cluster `json:"observations,omitempty"`
-	Notes        []*Note                `json:"notes"`
+	Summary      map[State]int             `json:"summary"` // the number of proxies in each state
+	Proxies      []*Proxy                  `json:"proxies"`
+	Problems     []*Problem                `json:"problems"`
+	Observations []*shares.ObservedCluster `json:"observations,omitempty"`
+	Notes        []*Note                   `json:"notes"`
 }
 
 // Proxy is the verdict on one proxy.

@@ -15,7 +15,7 @@ import (
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/task/status/drift"
 	"github.com/edsctl/edsctl/internal/text/redact"
-	"github.com/edsctl/edsctl/internal/traffic/observation"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 )
 
 // How many items of each list are shown by default.
@@ -44,7 +44,7 @@ func Write(w io.Writer, format string, r *drift.Report, o layout.Options) error 
 	p.proxies()
 	listSome(p, p.mergedProblems(), "problems", p.problem)
 	p.explanations()
-	deviating := func(o *observation.Cluster) bool { return slices.ContainsFunc(o.Endpoints, deviates) }
+	deviating := func(o *shares.ObservedCluster) bool { return slices.ContainsFunc(o.Endpoints, deviates) }
 	listSome(p, flaggedFirst(r.Observations, deviating), "observed clusters", p.observation)
 	p.Add(layout.Gap{})
 	listSome(p, r.Notes, "notes", p.note)
@@ -73,7 +73,7 @@ func flaggedFirst[T any](items []T, flagged func(T) bool) []T {
 	return append(first, slices.DeleteFunc(slices.Clone(items), flagged)...)
 }
 
-func deviates(e observation.Endpoint) bool { return e.Deviates }
+func deviates(e shares.ObservedEndpoint) bool { return e.Deviates }
 
 // notCompared is how the text shows a proxy without a fault that was compared with nothing. In JSON, it is in sync.
 const notCompared drift.State = "not_compared"
@@ -232,7 +232,7 @@ func differenceWords(c drift.Change) (kind, detail string) {
 	return string(c.Kind), c.Address
 }
 
-func (p *statusPage) observation(o *observation.Cluster) {
+func (p *statusPage) observation(o *shares.ObservedCluster) {
 	counted := "REQUESTS"
 	if o.CountsConnections {
 		counted = "NEW CONNECTIONS"

@@ -16,7 +16,6 @@ import (
 	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/subscription"
-	"github.com/edsctl/edsctl/internal/task/why/dnslookup"
 	"github.com/edsctl/edsctl/internal/traffic/hostload"
 	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -75,7 +74,7 @@ func sourceSettings(r *eds.Resource) []Setting {
 	case usesEDS(r):
 		return edsSettings(c)
 	case selector.UsesDNS(r):
-		l := dnslookup.Of(r.Cluster)
+		l := dnsLookupOf(r.Cluster)
 		return appendIf([]Setting{
 			{Name: "DNS", Value: phrase.List(l.Names, phrase.Few)},
 			{"dns_lookup_family", l.Family, l.Family == "AUTO"},

@@ -2,8 +2,6 @@ package diagnose
 
 import (
 	"math"
-
-	"github.com/edsctl/edsctl/internal/task/why/binomial"
 )
 
 const (
@@ -34,7 +32,7 @@ func (s sample) rate() float64 { return float64(s.failed+1) / float64(s.total+2)
 
 // chance returns the probability of at least so many failures if each request fails at the given rate.
 func (s sample) chance(rate float64) float64 {
-	return binomial.AtLeast(float64(s.failed), float64(max(s.total, s.failed)), rate)
+	return chanceOfAtLeast(float64(s.failed), float64(max(s.total, s.failed)), rate)
 }
 
 // weight is what a sample shows.

@@ -14,8 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/project/workspace"
-	"github.com/edsctl/edsctl/internal/traffic/measured"
-	"github.com/edsctl/edsctl/internal/traffic/observation"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -189,7 +188,7 @@ func (d *diagnosis) gapForUnattributed(requests []loggedRequests) {
 
 // addLoggedShares compares the share of each host in the logged requests with the expected one.
 func (d *diagnosis) addLoggedShares(byDestination map[string][]loggedRequests, clusters map[string]*workspace.Assignment) {
-	var observations []*observation.Cluster
+	var observations []*shares.ObservedCluster
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]
 		a := clusters[requests[0].countedCluster()]
@@ -206,7 +205,7 @@ func (d *diagnosis) addLoggedShares(byDestination map[string][]loggedRequests, c
 		}
 	}
 
-	observation.FlagDeviations(observations)
+	shares.FlagDeviations(observations)
 	for _, o := range observations {
 		d.explainObservation(o, clusters[byDestination[o.Cluster][0].countedCluster()] != nil)
 	}
@@ -231,8 +230,8 @@ func (d *diagnosis) asksAboutLogged(r loggedRequests) bool {
 
 // observe adds the rows of one destination to the report, and returns its shares with those that are expected. Without a
 // configuration, they are expected to be equal.
-func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace.Assignment) *observation.Cluster {
-	o := &observation.Cluster{Source: requests[0].file, Cluster: name}
+func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace.Assignment) *shares.ObservedCluster {
+	o := &shares.ObservedCluster{Source: requests[0].file, Cluster: name}
 	rows := map[string]*Traffic{}
 	row := func(host string) *Traffic {
 		if rows[host] == nil {
@@ -251,7 +250,7 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 		}
 	}
 
-	var predicted map[string]observation.Endpoint
+	var predicted map[string]shares.ObservedEndpoint
 	if a != nil && o.Requests > 0 {
 		predicted, o.Untested = d.predict(a, slices.Sorted(maps.Keys(rows)))
 	}
@@ -279,12 +278,12 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 }
 
 // predict returns each host's share of the requests that reach any, or why the shares cannot be compared with those in a log.
-func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares map[string]observation.Endpoint, untested string) {
+func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (expected map[string]shares.ObservedEndpoint, untested string) {
 	result, err := simulate.FromResource(a.Resource, d.Client, d.options(a.SimulationOptions(nil)))
 	if err != nil {
 		return nil, err.Error()
 	}
-	balancer := observation.Balancer{Policy: result.Policy, Hashes: result.HasPick(), Subsets: result.Subset != nil}
+	balancer := shares.Balancer{Policy: result.Policy, Hashes: result.HasPick(), Subsets: result.Subset != nil}
 	untested, assumption := balancer.Limits()
 	switch {
 	case balancer.Subsets:
@@ -292,15 +291,15 @@ func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares ma
 	case result.Dropped+result.Unavailable >= 1:
 		return nil, "the configuration has no usable host"
 	}
-	shares = map[string]observation.Endpoint{}
-	for _, e := range measured.Shares(result.Endpoints, nil) {
+	expected = map[string]shares.ObservedEndpoint{}
+	for _, e := range shares.Measured(result.Endpoints, nil) {
 		if _, err := netip.ParseAddrPort(e.Address); err != nil && !slices.Contains(logged, e.Address) {
 			return nil, "the configuration has host names, and the log has their addresses"
 		}
-		shares[e.Address] = e
+		expected[e.Address] = e
 	}
 	for _, address := range logged {
-		if _, known := shares[address]; !known && address != "" {
+		if _, known := expected[address]; !known && address != "" {
 			return nil, fmt.Sprintf("the configuration does not have the logged host %s, so the two are from different times or proxies", address)
 		}
 	}
@@ -310,15 +309,15 @@ func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares ma
 	}
 	// A log shows only the last attempt of a retried request.
 	if slices.ContainsFunc(result.Endpoints, isUsedStandby) && a.Deployment.RetriesOtherPriorities(a.ClusterName()) {
-		return shares, retriesReachStandby
+		return expected, retriesReachStandby
 	}
 	if assumption != "" {
 		d.addNotes(diag.Note{Text: assumption})
 	}
-	return shares, untested
+	return expected, untested
 }
 
-func (d *diagnosis) explainObservation(o *observation.Cluster, configured bool) {
+func (d *diagnosis) explainObservation(o *shares.ObservedCluster, configured bool) {
 	expected := "equal shares"
 	if configured {
 		expected = "the predicted shares"

@@ -9,7 +9,6 @@ import (
 	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/admin/envoylog"
 	"github.com/edsctl/edsctl/internal/project/workspace"
-	"github.com/edsctl/edsctl/internal/task/why/dnslookup"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -170,14 +169,14 @@ func describeNoHealthyHost(c *Cause, e *envoylog.Event) {
 }
 
 // lookupFor returns the lookup of a name by the first cluster in the input that has it.
-func (d *diagnosis) lookupFor(name string) (l dnslookup.Lookup, found bool) {
+func (d *diagnosis) lookupFor(name string) (l dnsLookup, found bool) {
 	for _, a := range d.inv.Assignments {
 		if !selector.UsesDNS(a.Resource) {
 			continue
 		}
-		if l = dnslookup.Of(a.Cluster); slices.Contains(l.Names, name) {
+		if l = dnsLookupOf(a.Cluster); slices.Contains(l.Names, name) {
 			return l, true
 		}
 	}
-	return dnslookup.Lookup{}, false
+	return dnsLookup{}, false
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/internal/project/workspace"
-	"github.com/edsctl/edsctl/internal/task/why/dnslookup"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -80,7 +79,7 @@ func (q *inquiry) explainAddressFamily(c *Cause, h hostLoad) {
 		return
 	}
 
-	lookup := dnslookup.Of(q.assignment.Cluster)
+	lookup := dnsLookupOf(q.assignment.Cluster)
 	if len(lookup.Names) > 0 {
 		c.Message += "; DNS returned that IPv6 address for " + lookup.String()
 		c.Fix = "if the host listens only on IPv4, set dns_lookup_family: V4_ONLY; otherwise " + c.Fix

@@ -14,7 +14,6 @@ import (
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/project/workspace"
-	"github.com/edsctl/edsctl/internal/task/why/tally"
 	"github.com/edsctl/edsctl/internal/traffic/labelindex"
 	"github.com/edsctl/edsctl/internal/traffic/outage"
 	"github.com/edsctl/edsctl/internal/traffic/route"
@@ -37,7 +36,7 @@ type walk struct {
 	emptyUnused      []string
 	elsewhere        []string // clusters whose Services may be defined outside the input
 
-	routes, clusters, hosts tally.Tally
+	routes, clusters, hosts checkTally
 }
 
 // origin is where the requests of a simulation come from.
@@ -92,7 +91,7 @@ func (d *diagnosis) followTraffic() error {
 	w.needed = map[string]bool{}
 	w.weightKeys = map[weightedCluster]string{}
 	w.servedSubsets = examinedSubsets{}
-	w.routes, w.clusters, w.hosts = tally.New(), tally.New(), tally.New()
+	w.routes, w.clusters, w.hosts = newCheckTally(), newCheckTally(), newCheckTally()
 
 	if err := w.checkTables(inv.Assignments); err != nil {
 		return err

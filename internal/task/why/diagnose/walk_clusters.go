@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/remedy"
 	"github.com/edsctl/edsctl/internal/model/subscription"
-	"github.com/edsctl/edsctl/internal/task/why/dnslookup"
 	"github.com/edsctl/edsctl/internal/text/redact"
 	"github.com/edsctl/edsctl/internal/traffic/hostload"
 	"github.com/edsctl/edsctl/internal/traffic/outage"
@@ -195,7 +194,7 @@ func (w *walk) explainEmpty(p *part) {
 		c.raise(effect)
 		if c.Code == warming && selector.UsesDNS(r) && !c.namesLookup { // several routes may lead here
 			c.namesLookup = true
-			c.Message += "; it looks up " + dnslookup.Of(r.Cluster).String()
+			c.Message += "; it looks up " + dnsLookupOf(r.Cluster).String()
 		}
 		return
 	}
@@ -219,7 +218,7 @@ func (w *walk) explainEmpty(p *part) {
 	switch {
 	case state == nil:
 	case selector.UsesDNS(r):
-		lookup := dnslookup.Of(r.Cluster)
+		lookup := dnsLookupOf(r.Cluster)
 		c.Message = fmt.Sprintf("cluster %q has no hosts, because DNS has returned no address for %s", p.Name, lookup)
 		c.Fix = lookup.Fix()
 	case kind == "" && (r.Shape.ListsHosts() || r.Shape == eds.ShapeConfigDump):

@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/model/remedy"
-	"github.com/edsctl/edsctl/internal/traffic/busyshare"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -46,9 +46,9 @@ func (w *walk) explainShares(p *part) {
 		if h.Share > 0 {
 			x = w.withRouteLimit(x, p.routeLimit())
 		}
-		if busyshare.Differ(h.Share, h.ShareUnderLoad()) {
+		if shares.BusyDiffer(h.Share, h.ShareUnderLoad()) {
 			x.because += "; active requests lower each weight"
-			x.fix = busyshare.Remedy + "; otherwise " + x.advice()
+			x.fix = shares.BusyRemedy + "; otherwise " + x.advice()
 		}
 
 		aboutCount := ""
@@ -142,8 +142,8 @@ func (w *walk) describePrediction(p *part, idle, busy float64) string {
 		return "no " + p.unit()
 	case idle == 0:
 		return "none of " + whole
-	case busyshare.Differ(idle, busy):
-		return busyshare.Range(idle, busy) + " (of " + whole + ")"
+	case shares.BusyDiffer(idle, busy):
+		return shares.BusyRange(idle, busy) + " (of " + whole + ")"
 	}
 	return phrase.Percent(idle) + " of " + whole
 }

@@ -10,8 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/policy"
-	"github.com/edsctl/edsctl/internal/traffic/measured"
-	"github.com/edsctl/edsctl/internal/traffic/observation"
+	"github.com/edsctl/edsctl/internal/traffic/shares"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -25,7 +24,7 @@ type countedShares struct {
 	refusals    map[string]int64
 	allRefusals int64
 	counts      []hostCounts
-	rows        map[string]observation.Endpoint // by address
+	rows        map[string]shares.ObservedEndpoint // by address
 }
 
 // countShares returns nil if no host of the cluster has counted a request.
@@ -41,7 +40,7 @@ func (w *walk) countShares(p *part) *countedShares {
 }
 
 func (p *part) countSharesIn(span *period, isLive bool) *countedShares {
-	c := &countedShares{part: p, period: span, isLive: isLive, counts: span.hostsOf(p.Name), rows: map[string]observation.Endpoint{}, refusals: map[string]int64{}}
+	c := &countedShares{part: p, period: span, isLive: isLive, counts: span.hostsOf(p.Name), rows: map[string]shares.ObservedEndpoint{}, refusals: map[string]int64{}}
 	requests := map[string]uint64{}
 	for _, h := range c.counts {
 		requests[h.address] += uint64(h.of(hostRequests))
@@ -56,8 +55,8 @@ func (p *part) countSharesIn(span *period, isLive bool) *countedShares {
 	for i, h := range p.hosts {
 		endpoints[i] = *h.Endpoint
 	}
-	observed := &observation.Cluster{Requests: uint64(c.total), Endpoints: measured.Shares(endpoints, requests)}
-	observation.FlagDeviations([]*observation.Cluster{observed})
+	observed := &shares.ObservedCluster{Requests: uint64(c.total), Endpoints: shares.Measured(endpoints, requests)}
+	shares.FlagDeviations([]*shares.ObservedCluster{observed})
 	for _, row := range observed.Endpoints {
 		if _, hasCounter := requests[row.Address]; hasCounter {
 			c.rows[row.Address] = row
@@ -182,7 +181,7 @@ func (p *part) slowStartAffects(h host) bool {
 }
 
 // isDueToRefusals reports whether failed connections explain at least half of the gap between a count and its prediction.
-func (c *countedShares) isDueToRefusals(row observation.Endpoint) bool {
+func (c *countedShares) isDueToRefusals(row shares.ObservedEndpoint) bool {
 	attempts := row.Observed*float64(c.total) + float64(c.refusals[row.Address])
 	picked := attempts / float64(c.total+c.allRefusals)
 	return (picked-row.Observed)/(row.Predicted-row.Observed) >= 0.5

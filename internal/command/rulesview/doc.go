@@ -1,2 +1,0 @@
-// Package rulesview writes the list of rules and their explanations.
-package rulesview
