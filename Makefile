@@ -15,10 +15,11 @@ FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
-RACE ?= ./internal/cli ./internal/traffic/diff ./internal/text/document ./pkg/edscheck ./internal/files/input ./pkg/validate ./internal/live/xds/... \
-	$(addprefix ./internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering load/revision) \
-	$(addprefix ./internal/,cmdutil/console cmdutil/connect command/serve) \
-	$(addprefix ./internal/,load/source load/workspace task/diagnose load/drift task/impact/... task/monitor task/reload task/scenario)
+RACE ?= ./pkg/edscheck ./pkg/validate $(addprefix ./internal/,cli cmdutil/console cmdutil/connect command/serve base/parallel) \
+	$(addprefix ./internal/,text/decode text/document files/atomicfile files/gittree files/input admin/hoststatus traffic/diff) \
+	$(addprefix ./internal/,project/rendering project/workspace live/kube live/source live/xds) \
+	$(addprefix ./internal/task/,diff/files diff/gate diff/impact diff/match diff/revision fetch/monitor serve/reload serve/server) \
+	$(addprefix ./internal/task/,simulate/scenario status/drift why/diagnose)
 # These tests repeat one question over a large corpus. make test runs them; make test-short and the race detector do not.
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
 # The packages below internal and pkg whose Go files have uncommitted changes.
@@ -28,10 +29,10 @@ GO_TEST = GOGC=$${GOGC:-400} GOMEMLIMIT=$${GOMEMLIMIT:-4GiB} $(GO) test -vet=off
 # A pattern for -skip that matches no test. The flag is part of the key of a cached result, so the result depends on these inputs too.
 OUTSIDE_INPUTS = ^inputs-$(shell sh .ci/test-inputs)$$
 # The packages whose tests must kill 85% of the mutants.
-MUTATE ?= internal/traffic/diff internal/traffic/lb/grpc \
-	$(addprefix internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
-	$(addprefix internal/task/diff/impact/,result side match measure clusters routes files gate) \
-	$(addprefix internal/,task/rewrite engine/hostload)
+MUTATE ?= $(addprefix internal/,admin/admindump text/redact project/istio project/workspace) \
+	$(addprefix internal/traffic/,diff hostload lb/grpc route) \
+	$(addprefix internal/task/,edit/rewrite simulate/fleet simulate/scenario status/drift why/diagnose) \
+	$(addprefix internal/task/diff/,impact result side match measure clusters routes files gate)
 
 .PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-advice conformance-yaml conformance-kustomize e2e e2e-istio
 .PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes licenses

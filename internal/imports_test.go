@@ -23,7 +23,7 @@ const module = "github.com/edsctl/edsctl/"
 // linker applies the links that planner has chosen.
 const (
 	linker  = "internal/model/deployment"
-	planner = "model/plan"
+	planner = "project/plan"
 )
 
 // commandLine has the layers that know of commands and flags.

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
 )
 
 type layer struct {
@@ -19,12 +22,16 @@ var layers = []layer{
 	{"cli", nil},
 	{"command", nil},
 	{"cmdutil", nil},
-	{"view", nil},
 	{"task", nil},
-	{"load", nil},
-	{"engine", []string{"edscheck", "selector", "simulate", "validate"}},
+	{"report", nil},
+	{"live", nil},
+	{"project", []string{"edscheck"}},
+	{"check", []string{"validate"}},
+	{"traffic", []string{"selector", "simulate"}},
 	{"model", []string{"eds"}},
-	{"read", nil},
+	{"admin", nil},
+	{"files", nil},
+	{"text", nil},
 	{"base", []string{"api", "diag"}},
 }
 
@@ -33,18 +40,11 @@ var cmdutilOrder = []string{
 	"exit", "console", "flagset", "output", "fileflags", "connect", "inputs", "whatif", "editing", "editingtest",
 }
 
-// sharedViews may be imported by every other view. Each of them may import those before it.
-var sharedViews = []string{"htmlreport", "layout", "report"}
+// buildsOn has the one other task that a task may import.
+var buildsOn = map[string]string{"diff": "simulate", "edit": "diff", "fetch": "edit", "why": "status"}
 
-// buildsOn has the one other task or view that a task or view may import.
-var buildsOn = map[string]string{
-	"fleet":    "scenario", // both are parts of simulate
-	"editview": "diffview",
-	"diffview": "simulateview",
-}
-
-// stagesOfImpact has task/impact and the packages below it, with those of them that each may import.
-var stagesOfImpact = map[string][]string{
+// stagesOfDiff has the stages of a comparison, with those of them that each may import.
+var stagesOfDiff = map[string][]string{
 	"result":   nil,
 	"side":     {"result"},
 	"match":    {"result", "side"},
@@ -82,26 +82,38 @@ func checkImport(pkg, imported string) error {
 		return fmt.Errorf("%s imports %s: both must belong to a layer", pkg, imported)
 	case to < from:
 		return fmt.Errorf("%s imports %s, which is in a higher layer", pkg, imported)
-	case from == to && !mayImportWithin(layers[from].folder, path.Base(pkg), path.Base(imported)):
+	case from == to && !mayImportWithin(layers[from].folder, pkg, imported):
 		return fmt.Errorf("%s imports %s: move what they share to a lower package", pkg, imported)
 	}
 	return nil
 }
 
 // mayImportWithin is the rule for two packages of one layer.
-func mayImportWithin(folder, name, imported string) bool {
+func mayImportWithin(folder, pkg, imported string) bool {
 	switch folder {
 	case "command":
 		return false
 	case "cmdutil":
-		return comesBefore(cmdutilOrder, imported, name)
-	case "view":
-		if slices.Contains(sharedViews, name) {
-			return comesBefore(sharedViews, imported, name)
-		}
-		return slices.Contains(sharedViews, imported) || buildsOn[name] == imported
+		return comesBefore(cmdutilOrder, path.Base(imported), path.Base(pkg))
 	case "task":
-		return buildsOn[name] == imported || slices.Contains(stagesOfImpact[name], imported)
+		return mayImportTask(pkg, imported)
+	}
+	return true
+}
+
+// mayImportTask keeps the tasks apart, and their logic free of their views.
+func mayImportTask(pkg, imported string) bool {
+	task, importedTask := path.Base(path.Dir(pkg)), path.Base(path.Dir(imported))
+	allowedStages, isStage := stagesOfDiff[path.Base(pkg)]
+	_, importsStage := stagesOfDiff[path.Base(imported)]
+
+	switch {
+	case strings.HasSuffix(imported, "view") && !strings.HasSuffix(pkg, "view"):
+		return false
+	case task != importedTask:
+		return buildsOn[task] == importedTask
+	case isStage && importsStage:
+		return slices.Contains(allowedStages, path.Base(imported))
 	}
 	return true
 }
@@ -121,27 +133,28 @@ func TestCheckImport(t *testing.T) {
 		{"internal/check/lint", "internal/traffic/route", true},
 		{"internal/model/policy", "internal/check/lint", false},
 		{"internal/project/workspace", "internal/report", false},
+		{"internal/project/workspace", "internal/live/source", false},
+		{"internal/report/findings", "internal/task/fetch/monitor", false},
 		{"internal/task/diff/impact", "internal/task/fetch/monitor", false},
 		{"internal/task/diff/impact", "internal/task/diff/gate", true},
+		{"internal/task/diff/impact", "internal/task/diff/diffview", false},
 		{"internal/task/diff/gate", "internal/task/diff/result", true},
 		{"internal/task/diff/gate", "internal/task/diff/side", false},
 		{"internal/task/diff/routes", "internal/task/diff/clusters", false},
-		{"internal/task/diff/impact/stray", "internal/task/diff/result", false},
 		{"internal/task/fetch/monitor", "internal/task/diff/result", false},
+		{"internal/task/edit/editview", "internal/task/diff/diffview", true},
+		{"internal/task/edit/editview", "internal/task/simulate/simulateview", false},
+		{"internal/task/why/whyview", "internal/report", true},
+		{"internal/task/why/whyview", "internal/cmdutil/exit", false},
 		{"internal/cli", "internal/stray", false},
 		{"internal/cli", "internal/dev/testcache", false},
-		{"pkg/stray", "pkg/diag", false},
-		{"cmd/edsctl", "internal/cli", true},
 		{"internal/command/diff", "internal/cli", false},
 		{"internal/command/edit", "internal/command/diff", false},
 		{"internal/cmdutil/inputs", "internal/cmdutil/connect", true},
 		{"internal/cmdutil/connect", "internal/cmdutil/inputs", false},
 		{"internal/cmdutil/inputs", "internal/cmdutil/stray", false},
-		{"internal/task/why/whyview", "internal/report", true},
-		{"internal/report/layout", "internal/report", false},
-		{"internal/task/edit/editview", "internal/task/diff/diffview", true},
-		{"internal/task/edit/editview", "internal/task/simulate/simulateview", false},
-		{"internal/task/why/whyview", "internal/cmdutil/exit", false},
+		{"pkg/stray", "pkg/diag", false},
+		{"cmd/edsctl", "internal/cli", true},
 	} {
 		if err := checkImport(c.pkg, c.imported); (err == nil) != c.allowed {
 			t.Errorf("checkImport(%s, %s) = %v, want allowed: %v", c.pkg, c.imported, err, c.allowed)
@@ -149,32 +162,27 @@ func TestCheckImport(t *testing.T) {
 	}
 }
 
-func TestArchitectureNamesEveryPackage(t *testing.T) {
+func TestEachFolderIsDescribed(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../docs/development/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, l := range layers {
-		entries, err := os.ReadDir(l.folder)
-		if err != nil {
-			t.Fatal(err)
-		}
-		names := slices.Clone(l.public)
-		for _, entry := range entries {
-			if entry.IsDir() && entry.Name() != "testdata" {
-				names = append(names, entry.Name())
-			}
-		}
-		for _, name := range names {
-			if !strings.Contains(string(page), "`"+name+"`") {
-				t.Errorf("docs/development/architecture.md does not name %s", name)
-			}
-		}
+	tasks, err := filepath.Glob("task/*/doc.go")
+	if err != nil || len(tasks) == 0 {
+		t.Fatalf("found no task: %v", err)
 	}
-	for name := range stagesOfImpact {
-		if !strings.Contains(string(page), "| `"+name+"` |") {
-			t.Errorf("docs/development/architecture.md has no row for %s", name)
+
+	folders := grouping.Map(tasks, filepath.Dir)
+	for _, l := range layers {
+		folders = append(folders, l.folder)
+	}
+	for _, folder := range folders {
+		if _, err := os.Stat(filepath.Join(folder, "doc.go")); err != nil {
+			t.Error(err)
+		}
+		if !strings.Contains(string(page), "`"+folder+"`") {
+			t.Errorf("docs/development/architecture.md does not name %s", folder)
 		}
 	}
 }

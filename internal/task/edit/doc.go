@@ -1,0 +1,2 @@
+// Package edit changes, creates and converts files. Package rewrite decides what is written, and author produces the text.
+package edit
