@@ -37,7 +37,7 @@ var bans = []struct {
 }{
 	{"github.com/spf13/cobra", commandLine, "a library without commands can be tested without them"},
 	{"github.com/spf13/pflag", commandLine, "options are structs below the commands"},
-	{"google.golang.org/grpc/...", []string{"internal/task/status/drift", "internal/live/xds/...", "pkg/api/...", "internal/command/fetch", "internal/task/fetch/monitor", "internal/live/source"}, "everything but the wire works offline"},
+	{"google.golang.org/grpc/...", []string{"internal/task/status/drift", "internal/live/xds", "internal/task/serve/server", "pkg/api/...", "internal/command/fetch", "internal/task/fetch/monitor", "internal/live/source"}, "everything but the wire works offline"},
 	{"github.com/envoyproxy/go-control-plane/pkg/...", []string{"internal/task/serve/server", "pkg/edscheck"}, "only these work with snapshots"},
 	{"go.yaml.in/yaml/...", []string{"internal/text/document"}, "Envoy's YAML is not Go's: one package knows the difference"},
 	{"gopkg.in/yaml...", nil, "superseded"},

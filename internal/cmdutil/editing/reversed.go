@@ -3,7 +3,7 @@ package editing
 import (
 	"slices"
 
-	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/task/edit/solver"
 )
 
 // IsReversed reports whether the arguments of a checked verb are invalid, but would be valid in reverse order.
@@ -19,7 +19,7 @@ func (o *VerbOptions) canParse(verb string, args []string) bool {
 	switch verb {
 	case "add", "replace", "sync": // their arguments are all of one kind
 	case "shift":
-		_, err = rewrite.ParseShare(args[1])
+		_, err = solver.ParseShare(args[1])
 	case "set", "set-weight", "set-health":
 		_, err = parseSet(args[0], fieldArgs(verb, args), o.fieldOwner(verb), nil)
 	default:

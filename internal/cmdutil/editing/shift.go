@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/task/edit/rewrite"
+	"github.com/edsctl/edsctl/internal/task/edit/solver"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -22,7 +23,7 @@ import (
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.
 func (r *Request) shiftPlanner(args []string) (planner, error) {
 	selection, selectorErr := selector.Parse(args[0])
-	share, err := rewrite.ParseShare(args[1])
+	share, err := solver.ParseShare(args[1])
 	if err == nil && (share == 0 || share == 1) {
 		err = fmt.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", args[1])
 		err = hint.With(err, r.drainHints(args[0], share)...)
@@ -70,7 +71,7 @@ func (r *Request) drainHints(selection string, share float64) []string {
 const localityModeHint = "say whether the cluster uses locality weights with --locality-weighted or --locality-weighted=false, or give it with --cluster FILE"
 
 func (r *Request) shiftError(err error, selection, share string, hasFraction bool) error {
-	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
+	if unreachable, ok := errors.AsType[*solver.UnreachableError](err); ok {
 		hints := slices.Concat(subsetHints(unreachable.Subset, hasFraction), unreachable.Notes)
 		if unreachable.DependsOnMode {
 			hints = []string{localityModeHint}
@@ -107,7 +108,7 @@ func (r *Request) runRouteShift(ctx context.Context, cluster, percent string, us
 	if err := flagset.RefuseFlags(r.Cmd.Flags(), "has no effect on the weights of a route", editClientFlags...); err != nil {
 		return err
 	}
-	share, err := rewrite.ParseShare(percent)
+	share, err := solver.ParseShare(percent)
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("shift: %w", err))
 	}

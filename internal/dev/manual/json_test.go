@@ -34,7 +34,7 @@ var jsonDocuments = []struct{ title, dir, typeName string }{
 	{"watch and replay", "internal/task/fetch/eventview", "watchJSON"},
 	{"serve: loaded files", "internal/task/serve/serveview", "serveStateJSON"},
 	{"serve: clients", "internal/task/serve/serveview", "serveEventJSON"},
-	{"rules", "internal/command/rulesview", "jsonRules"},
+	{"rules", "internal/command/rules", "jsonRules"},
 	{"Recordings", "internal/live/xds", "RecordHeader"},
 	{"Events in recordings", "internal/live/xds", "recordLine"},
 }

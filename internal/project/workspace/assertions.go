@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// This file gives package standing the assignments to check.
+// This file gives package assertion the assignments to check.
 
 // AssertionQuery says what is checked.
 type AssertionQuery struct {

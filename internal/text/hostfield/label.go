@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 
@@ -206,4 +207,14 @@ func (s Surroundings) typed(l Label, text string) *structpb.Value {
 		return plain
 	}
 	return value
+}
+
+// InSubset reports whether an endpoint can be in a subset. With list_as_any, a list puts it in several.
+func InSubset(e *endpointv3.LbEndpoint, match map[string]any) bool {
+	for key, want := range match {
+		if value := (Label{SubsetNamespace, key}).In(e); value.GetListValue() == nil && !reflect.DeepEqual(value.AsInterface(), want) {
+			return false
+		}
+	}
+	return true
 }

@@ -30,7 +30,7 @@ type Diff struct {
 	Other []Assignment
 	// Gate is the verdict of --gate, --max-load or --max-shift, or nil.
 	Gate *gate.Verdict
-	// RepositoryPath is as in validateview.Validation.
+	// RepositoryPath is as in findings.Validation.
 	RepositoryPath func(file string) string
 }
 

@@ -3,13 +3,13 @@ package rewrite
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/text/hostfield"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 )
 
@@ -21,7 +21,7 @@ func (j *judgement) affected(views []viewpoint) []viewpoint {
 	}
 	changed := slices.Concat(endpointsOf(changes, j.was.Assignment), endpointsOf(changes, j.now.Assignment))
 	return grouping.Where(views, func(v viewpoint) bool {
-		isMember := func(e *endpointv3.LbEndpoint) bool { return hasMetadata(e, v.options.MetadataMatch) }
+		isMember := func(e *endpointv3.LbEndpoint) bool { return hostfield.InSubset(e, v.options.MetadataMatch) }
 		return !v.hasOwnHosts || slices.ContainsFunc(changed, isMember)
 	})
 }
@@ -42,7 +42,7 @@ func (j *judgement) findUnselected(views []viewpoint) error {
 			return err
 		}
 		hosts = grouping.Where(hosts, func(e *endpointv3.LbEndpoint) bool {
-			return result.Subset.Hosts == 0 || !hasMetadata(e, result.Subset.Match)
+			return result.Subset.Hosts == 0 || !hostfield.InSubset(e, result.Subset.Match)
 		})
 	}
 	if len(hosts) > 0 {
@@ -64,14 +64,4 @@ func endpointsOf(changes []diff.Change, cla *endpointv3.ClusterLoadAssignment) (
 		found = append(found, grouping.Where(g.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool { return named[addressOf(e)] })...)
 	}
 	return found
-}
-
-// hasMetadata reports whether an endpoint can be in a subset. With list_as_any, a list puts it in several.
-func hasMetadata(e *endpointv3.LbEndpoint, match map[string]any) bool {
-	for key, want := range match {
-		if value := (label{subsetNamespace, key}).valueIn(e); value.GetListValue() == nil && !reflect.DeepEqual(value.AsInterface(), want) {
-			return false
-		}
-	}
-	return true
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/task/edit/author"
+	"github.com/edsctl/edsctl/internal/task/edit/solver"
 	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/internal/text/envoyjson"
 	"github.com/edsctl/edsctl/internal/text/literal"
@@ -147,13 +148,13 @@ func (s RouteSplit) solve(cluster string, share float64) ([]int64, error) {
 	case slices.Min(s.weights) < 0:
 		return nil, errors.New("a weight is not a whole number")
 	case slices.Contains(s.clusters[at+1:], cluster):
-		return nil, &UnreachableError{Reason: "the route lists the cluster more than once"}
+		return nil, &solver.UnreachableError{Reason: "the route lists the cluster more than once"}
 	case len(others) == 1 && share < 1:
-		return nil, &UnreachableError{Reason: "the route has no other cluster"}
+		return nil, &solver.UnreachableError{Reason: "the route has no other cluster"}
 	case grouping.Sum(others) == 0 && len(others) == 2:
 		others[1-at] = 1
 	case grouping.Sum(others) == 0 && share < 1:
-		return nil, &UnreachableError{Reason: "all other clusters have a weight of 0, so it is not clear which should get the rest"}
+		return nil, &solver.UnreachableError{Reason: "all other clusters have a weight of 0, so it is not clear which should get the rest"}
 	}
 
 	target, _ := new(big.Rat).SetString(strconv.FormatFloat(share, 'f', 9, 64))
@@ -175,7 +176,7 @@ func wholeWeights(shares []*big.Rat, oldTotal int64) ([]int64, error) {
 		smallest.Mul(smallest, scaled.Denom())
 	}
 	if smallest.Cmp(big.NewInt(math.MaxUint32)) > 0 {
-		return nil, &UnreachableError{Reason: "the weights would add up to more than 4294967295"}
+		return nil, &solver.UnreachableError{Reason: "the weights would add up to more than 4294967295"}
 	}
 
 	totals := []int64{oldTotal, 100, smallest.Int64()}

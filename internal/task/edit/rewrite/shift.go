@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/check/obstacle"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/edit/author"
+	"github.com/edsctl/edsctl/internal/task/edit/solver"
 	"github.com/edsctl/edsctl/internal/traffic/route"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -35,8 +36,7 @@ type Shift struct {
 
 // Traffic is the share that a shift gives its endpoints, for one client and cluster.
 type Traffic struct {
-	Moves  []Move
-	Result *simulate.Result // after the edit
+	solver.Outcome
 	// Mode names the locality mode if the cluster is unknown and the effect depends on it. There is then one Traffic for each.
 	Mode Mode
 }
@@ -51,14 +51,7 @@ const (
 	bothModes    Mode = "locality-weighted or not"
 )
 
-// Move is a share of all requests before and after an edit.
-type Move struct {
-	Of            string // a selector
-	Before, After float64
-	Busy          float64 // After, under load
-}
-
-func sameMove(a, b Move) bool {
+func sameMove(a, b solver.Move) bool {
 	return a.Of == b.Of && !differ(a.Before, b.Before) && !differ(a.After, b.After) && !differ(a.Busy, b.Busy)
 }
 
@@ -71,11 +64,11 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 	return author.Reweigh(func(cla *endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error) {
 		simulators, modes := s.simulators(usersOf(cla, linked), f.Profile.Validation.Clients)
 		if len(simulators) == 0 {
-			return nil, &UnreachableError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
+			return nil, &solver.UnreachableError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
 		}
 
 		shifted, outcomes, err := s.solve(cla, simulators)
-		if unreachable, ok := errors.AsType[*UnreachableError](err); ok && unreachable.Rejected != nil {
+		if unreachable, ok := errors.AsType[*solver.UnreachableError](err); ok && unreachable.Rejected != nil {
 			unreachable.Reason += ": " + obstacle.Describe(unreachable.Rejected)
 			return nil, err
 		}
@@ -89,7 +82,7 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 }
 
 // simulators returns one for each cluster and client, or two if the locality mode is unknown. modes has the Traffic.Mode of each.
-func (s *Shift) simulators(users []*workspace.Assignment, clients []diag.Client) (all []simulator, modes []Mode) {
+func (s *Shift) simulators(users []*workspace.Assignment, clients []diag.Client) (all []solver.Simulator, modes []Mode) {
 	for _, a := range users {
 		for _, client := range clients {
 			options := s.Settings(a)
@@ -112,9 +105,9 @@ func (s *Shift) simulators(users []*workspace.Assignment, clients []diag.Client)
 }
 
 // record adds to Outcomes. Two locality modes with the same result become one entry.
-func (s *Shift) record(outcomes []Traffic, modes []Mode) {
-	for i, outcome := range outcomes {
-		outcome.Mode = modes[i]
+func (s *Shift) record(outcomes []solver.Outcome, modes []Mode) {
+	for i := range outcomes {
+		outcome := Traffic{outcomes[i], modes[i]}
 		if modes[i] == WeightedMode && sameMove(outcome.Moves[0], outcomes[i-1].Moves[0]) {
 			outcome.Mode = bothModes
 			s.Outcomes = s.Outcomes[:len(s.Outcomes)-1]
@@ -123,9 +116,9 @@ func (s *Shift) record(outcomes []Traffic, modes []Mode) {
 	}
 }
 
-// solve is solveShift, except that a selection which is drained gets the weights for the time after undrain. Otherwise the
+// solve is solver.Solve, except that a selection which is drained gets the weights for the time after undrain. Otherwise the
 // weights would have to be set while it is back in service, with whatever share it had before.
-func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []solver.Simulator) (*endpointv3.ClusterLoadAssignment, []solver.Outcome, error) {
 	refs, err := s.Selector.Select(cla)
 	if err != nil {
 		return nil, nil, err
@@ -135,14 +128,14 @@ func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []simula
 	}
 	draining := grouping.Where(refs, func(r selector.Ref) bool { return at(cla, r).GetHealthStatus() == corev3.HealthStatus_DRAINING })
 	if len(draining) == 0 || !grouping.Every(refs, func(r selector.Ref) bool { return isDown(at(cla, r)) }) {
-		return solveShift(cla, s.Selector, s.Share, simulators...)
+		return solver.Solve(cla, s.Selector, s.Share, simulators...)
 	}
 	s.Drained = true
 	undrained := shallow.WithEndpoints(cla)
 	for _, r := range draining {
 		at(undrained, r).HealthStatus = corev3.HealthStatus_UNKNOWN
 	}
-	shifted, outcomes, err := solveShift(undrained, selectorOf(s.Selector.String()+" after undrain", undrained, refs), s.Share, simulators...)
+	shifted, outcomes, err := solver.Solve(undrained, selectorOf(s.Selector.String()+" after undrain", undrained, refs), s.Share, simulators...)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -154,12 +147,12 @@ func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []simula
 }
 
 // explainModes returns a better error if the share could be met were the locality mode known.
-func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, simulators []simulator, modes []Mode) error {
-	if _, ok := errors.AsType[*UnreachableError](err); !ok || !slices.Contains(modes, WeightedMode) {
+func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, simulators []solver.Simulator, modes []Mode) error {
+	if _, ok := errors.AsType[*solver.UnreachableError](err); !ok || !slices.Contains(modes, WeightedMode) {
 		return err
 	}
 	solveWithout := func(mode Mode) error {
-		var rest []simulator
+		var rest []solver.Simulator
 		for i, run := range simulators {
 			if modes[i] != mode {
 				rest = append(rest, run)
@@ -177,10 +170,10 @@ func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, s
 	case weighted != nil:
 		reason = "if the cluster uses locality weights: " + weighted.Error()
 	}
-	return &UnreachableError{Reason: reason, DependsOnMode: true}
+	return &solver.UnreachableError{Reason: reason, DependsOnMode: true}
 }
 
-func simulatorFor(run route.ClusterSimulator, r *eds.Resource, client diag.Client, options *simulate.Options) simulator {
+func simulatorFor(run route.ClusterSimulator, r *eds.Resource, client diag.Client, options *simulate.Options) solver.Simulator {
 	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
 		return run(withAssignment(r, cla), client, options)
 	}

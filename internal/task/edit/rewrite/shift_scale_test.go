@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/task/edit/solver"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -118,7 +119,7 @@ func TestShiftIsAsExactAsTheReleaseAndIdempotent(t *testing.T) {
 // A hash ring only approximates a share, and so do host and locality weights that are rounded one after the other.
 func TestApproximateShiftIsIdempotent(t *testing.T) {
 	t.Parallel()
-	for name, run := range map[string]simulator{"ring": under(diag.Envoy, "ring_hash", false), "weighted": weighted} {
+	for name, run := range map[string]solver.Simulator{"ring": under(diag.Envoy, "ring_hash", false), "weighted": weighted} {
 		random := rand.New(rand.NewPCG(3, 4))
 		for range 60 {
 			var specs string

@@ -5,17 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/task/edit/solver"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
-
-func TestShiftTolerance(t *testing.T) {
-	for target, want := range map[float64]float64{0.5: 0.001, 0.01: 0.0002, 0.99: 0.0002} {
-		if got := (&shiftProblem{target: target}).tolerance(); differ(got, want) {
-			t.Errorf("%v: got %v, want %v", target, got, want)
-		}
-	}
-}
 
 func TestShiftPrefersExactWeights(t *testing.T) {
 	for _, tt := range []struct {
@@ -57,12 +50,12 @@ func TestShiftNamesTheLocalityModeThatFails(t *testing.T) {
 	}
 	s := Shift{Selector: zone, Share: 0.1}
 	random := under(diag.Envoy, "random", false)
-	for want, simulators := range map[string][]simulator{
+	for want, simulators := range map[string][]solver.Simulator{
 		"if the cluster ignores locality weights": {random, weighted},
 		"if the cluster uses locality weights":    {flat, random},
 		"with envoy and random":                   {random, random},
 	} {
-		err := s.explainModes(&UnreachableError{}, build(t, twoZones), simulators, []Mode{DefaultMode, WeightedMode})
+		err := s.explainModes(&solver.UnreachableError{}, build(t, twoZones), simulators, []Mode{DefaultMode, WeightedMode})
 		if !strings.HasPrefix(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}

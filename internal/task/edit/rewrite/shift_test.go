@@ -10,6 +10,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/task/edit/author"
+	"github.com/edsctl/edsctl/internal/task/edit/solver"
 	"github.com/edsctl/edsctl/internal/text/hostfield"
 	"github.com/edsctl/edsctl/internal/text/hostlist"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -43,19 +44,19 @@ func build(t *testing.T, specs string) *endpointv3.ClusterLoadAssignment {
 	return cla
 }
 
-func under(client diag.Client, policy string, localityWeighted bool) simulator {
+func under(client diag.Client, policy string, localityWeighted bool) solver.Simulator {
 	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
 		return simulate.FromResource(eds.FromProto(cla, nil), client, &simulate.Options{Policy: policy, LocalityWeighted: &localityWeighted})
 	}
 }
 
-func solve(t *testing.T, cla *endpointv3.ClusterLoadAssignment, selection string, share float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+func solve(t *testing.T, cla *endpointv3.ClusterLoadAssignment, selection string, share float64, simulators ...solver.Simulator) (*endpointv3.ClusterLoadAssignment, []solver.Outcome, error) {
 	t.Helper()
 	s, err := selector.Parse(selection)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return solveShift(cla, s, share, simulators...)
+	return solver.Solve(cla, s, share, simulators...)
 }
 
 // weightsOf lists each locality's weight and then those of its endpoints. 0 is an absent weight.
@@ -86,7 +87,7 @@ func TestSolve(t *testing.T) {
 	for _, tt := range []struct {
 		name, endpoints, selection string
 		share                      float64
-		simulator                  simulator
+		simulator                  solver.Simulator
 		want                       string
 	}{
 		{"endpoint weights", twoZones, "zone=b", 0.1, flat, "1[18 9] 1[3]"},
@@ -120,13 +121,13 @@ func TestSolve(t *testing.T) {
 func TestSolveInBothLocalityModes(t *testing.T) {
 	for _, tt := range []struct {
 		name, endpoints, selection string
-		simulators                 []simulator
+		simulators                 []solver.Simulator
 		want                       string
 	}{
-		{"whole locality", twoZones, "zone=b", []simulator{flat, weighted}, "9[18 9] 1[3]"},
-		{"gRPC first", twoZones, "zone=b", []simulator{grpc, flat}, "9[18 9] 1[3]"},
-		{"only locality weights are off", "zone=a,weight=9 zone=b", "zone=b", []simulator{flat, weighted}, "9[9] 1[0]"},
-		{"part of a locality", "zone=a zone=a zone=b zone=b", "address=10.0.0.1", []simulator{flat, weighted}, "1[2 8] 1[5 5]"},
+		{"whole locality", twoZones, "zone=b", []solver.Simulator{flat, weighted}, "9[18 9] 1[3]"},
+		{"gRPC first", twoZones, "zone=b", []solver.Simulator{grpc, flat}, "9[18 9] 1[3]"},
+		{"only locality weights are off", "zone=a,weight=9 zone=b", "zone=b", []solver.Simulator{flat, weighted}, "9[9] 1[0]"},
+		{"part of a locality", "zone=a zone=a zone=b zone=b", "address=10.0.0.1", []solver.Simulator{flat, weighted}, "1[2 8] 1[5 5]"},
 	} {
 		got, outcomes, err := solve(t, build(t, tt.endpoints), tt.selection, 0.1, tt.simulators...)
 		if err != nil {
@@ -142,18 +143,18 @@ func TestSolveInBothLocalityModes(t *testing.T) {
 func TestSolveUnreachable(t *testing.T) {
 	for _, tt := range []struct {
 		endpoints, selection string
-		simulators           []simulator
+		simulators           []solver.Simulator
 		want                 string
 	}{
-		{twoZones, "all", []simulator{flat}, "stays at 100%"},
-		{twoZones + ",priority=1", "zone=b", []simulator{flat}, "get no traffic"},
-		{"zone=a zone=a,health=unhealthy zone=b,priority=1 zone=c,priority=1", "zone=b", []simulator{flat}, "between 0% and 30%"},
-		{twoZones, "zone=b", []simulator{under(diag.Envoy, "random", false)}, "no valid weights change this share"},
-		{twoZones, "address=10.0.0.1", []simulator{grpc}, "gRPC ignores host weights"},
-		{twoZones, "address=10.0.0.2", []simulator{flat, weighted}, "do not work for envoy"},
+		{twoZones, "all", []solver.Simulator{flat}, "stays at 100%"},
+		{twoZones + ",priority=1", "zone=b", []solver.Simulator{flat}, "get no traffic"},
+		{"zone=a zone=a,health=unhealthy zone=b,priority=1 zone=c,priority=1", "zone=b", []solver.Simulator{flat}, "between 0% and 30%"},
+		{twoZones, "zone=b", []solver.Simulator{under(diag.Envoy, "random", false)}, "no valid weights change this share"},
+		{twoZones, "address=10.0.0.1", []solver.Simulator{grpc}, "gRPC ignores host weights"},
+		{twoZones, "address=10.0.0.2", []solver.Simulator{flat, weighted}, "do not work for envoy"},
 	} {
 		_, _, err := solve(t, build(t, tt.endpoints), tt.selection, 0.4, tt.simulators...)
-		if _, ok := errors.AsType[*UnreachableError](err); !ok || !strings.Contains(err.Error(), tt.want) {
+		if _, ok := errors.AsType[*solver.UnreachableError](err); !ok || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s in %s: got %v, want %q", tt.selection, tt.endpoints, err, tt.want)
 		}
 	}
@@ -162,7 +163,7 @@ func TestSolveUnreachable(t *testing.T) {
 // TestSolveRamp shifts the same assignment again and again, as a canary rollout does.
 func TestSolveRamp(t *testing.T) {
 	for name, tt := range map[string]struct {
-		simulator simulator
+		simulator solver.Simulator
 		tolerance float64
 	}{
 		"flat": {flat, 0.001}, "weighted": {weighted, 0.001},
@@ -186,11 +187,11 @@ func TestSolveRamp(t *testing.T) {
 }
 
 func TestParseShare(t *testing.T) {
-	if got, err := ParseShare("12.5%"); got != 0.125 || err != nil {
+	if got, err := solver.ParseShare("12.5%"); got != 0.125 || err != nil {
 		t.Errorf("got %v, %v", got, err)
 	}
 	for _, text := range []string{"0.1", "101%", "-1%", "NaN%", "%"} {
-		if _, err := ParseShare(text); err == nil {
+		if _, err := solver.ParseShare(text); err == nil {
 			t.Errorf("%s is accepted", text)
 		}
 	}

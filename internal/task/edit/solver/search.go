@@ -1,4 +1,4 @@
-package rewrite
+package solver
 
 import (
 	"fmt"
@@ -16,12 +16,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// shiftProblem is a request for a share under one simulator.
-type shiftProblem struct {
+// problem is a request for a share under one simulator.
+type problem struct {
 	original   *endpointv3.ClusterLoadAssignment
 	selected   map[selector.Ref]bool
 	target     float64
-	simulate   simulator
+	simulate   Simulator
 	before     *simulate.Result
 	byLocality bool // the simulator uses locality weights
 	keepsSplit bool // traffic may move only within each locality
@@ -32,7 +32,7 @@ type shiftProblem struct {
 
 // trial is a simulated choice of weights.
 type trial struct {
-	problem    *shiftProblem // under whose simulator
+	problem    *problem // under whose simulator
 	assignment *endpointv3.ClusterLoadAssignment
 	result     *simulate.Result
 	share      float64 // of the selection
@@ -48,21 +48,21 @@ const (
 )
 
 // tolerance is 0.1 percentage points, and less for targets near 0% and 100%.
-func (p *shiftProblem) tolerance() float64 { return min(0.001, 0.02*p.target, 0.02*(1-p.target)) }
+func (p *problem) tolerance() float64 { return min(0.001, 0.02*p.target, 0.02*(1-p.target)) }
 
-func (p *shiftProblem) miss(t *trial) float64 { return math.Abs(t.share - p.target) }
+func (p *problem) miss(t *trial) float64 { return math.Abs(t.share - p.target) }
 
 // usesHashTable also holds for several subsets, which have a table each and therefore no Pick.
 func usesHashTable(r *simulate.Result) bool { return r.Method == string(envoy.HashSpace) }
 
-func (p *shiftProblem) accepts(t *trial) bool {
+func (p *problem) accepts(t *trial) bool {
 	if usesHashTable(t.result) {
 		return p.miss(t) <= ringSlack*p.tolerance()
 	}
 	return p.miss(t) <= p.tolerance() && t.distortion <= maxDistortion
 }
 
-func (p *shiftProblem) solve() (*trial, error) {
+func (p *problem) solve() (*trial, error) {
 	if !p.before.Accepted() {
 		return nil, &UnreachableError{Reason: p.before.Client + " does not accept the assignment", Rejected: p.before}
 	}
@@ -97,7 +97,7 @@ func (p *shiftProblem) solve() (*trial, error) {
 }
 
 // needsNoChange reports whether a trial is as exact as its policy allows.
-func (p *shiftProblem) needsNoChange(t *trial) bool {
+func (p *problem) needsNoChange(t *trial) bool {
 	if !p.accepts(t) {
 		return false
 	}
@@ -107,7 +107,7 @@ func (p *shiftProblem) needsNoChange(t *trial) bool {
 	return p.miss(t) < 1e-9
 }
 
-func (p *shiftProblem) improves(t, current *trial) bool {
+func (p *problem) improves(t, current *trial) bool {
 	isCloser := p.miss(t) <= p.miss(current)-1e-12
 	becomesAcceptable := p.accepts(t) && !p.accepts(current)
 	return isCloser || becomesAcceptable
@@ -115,7 +115,7 @@ func (p *shiftProblem) improves(t, current *trial) bool {
 
 // aim returns the share for which the weights are estimated. Endpoint weights can give a selection nearly all that its
 // localities get, which is close enough to keep the split.
-func (p *shiftProblem) aim(all pools) float64 {
+func (p *problem) aim(all pools) float64 {
 	margin := p.tolerance() / 10
 	isSplitFixed := p.keepsSplit || p.byZone
 	if most := all.shareWith(maxFactor); isSplitFixed && math.Abs(p.target-most) < margin {
@@ -125,7 +125,7 @@ func (p *shiftProblem) aim(all pools) float64 {
 }
 
 // usesLocalityWeights changes the weight of one locality in each priority and reports whether any traffic moves.
-func (p *shiftProblem) usesLocalityWeights() (bool, error) {
+func (p *problem) usesLocalityWeights() (bool, error) {
 	probe, changed := shallow.Assignment(p.original), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
 		group := probe.Endpoints[e.Group]
@@ -154,7 +154,7 @@ func (p *shiftProblem) usesLocalityWeights() (bool, error) {
 
 // search bisects on the factor, starting from an estimate that is exact for most policies. It returns the closest
 // trial, or nil if the weights would overflow.
-func (p *shiftProblem) search(estimate float64) (closest *trial, err error) {
+func (p *problem) search(estimate float64) (closest *trial, err error) {
 	low, high := estimate/100, estimate*100
 	for range searchSteps {
 		factor := math.Sqrt(low * high)
@@ -181,7 +181,7 @@ func (p *shiftProblem) search(estimate float64) (closest *trial, err error) {
 	return closest, nil
 }
 
-func (p *shiftProblem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, error) {
+func (p *problem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, error) {
 	result, err := p.simulate(cla)
 	if err != nil {
 		return nil, err
@@ -201,16 +201,16 @@ func (p *shiftProblem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, 
 	return t, nil
 }
 
-func (p *shiftProblem) unreachable(format string, args ...any) error {
+func (p *problem) unreachable(format string, args ...any) error {
 	return &UnreachableError{Reason: fmt.Sprintf(format, args...), Notes: p.before.Notes.Format(nil), Subset: p.before.Subset}
 }
 
-func (p *shiftProblem) staysAt(share float64) error {
+func (p *problem) staysAt(share float64) error {
 	return p.unreachable("with %s and %s, no valid weights change this share; it stays at %s", p.before.Client, p.before.Policy, phrase.Percent(share))
 }
 
 // checkRange rejects targets that would need traffic to move between pools.
-func (p *shiftProblem) checkRange(all pools) error {
+func (p *problem) checkRange(all pools) error {
 	if p.share(p.before) == 0 {
 		why := "the client ignores them"
 		if i := slices.IndexFunc(p.before.Endpoints, func(e simulate.Endpoint) bool { return p.selected[refOf(e)] }); i >= 0 {
@@ -237,7 +237,7 @@ func (p *shiftProblem) checkRange(all pools) error {
 }
 
 // dividesLocality reports whether a locality has both selected and other endpoints that get traffic.
-func (p *shiftProblem) dividesLocality() bool {
+func (p *problem) dividesLocality() bool {
 	isSelected := map[int]bool{} // by group
 	for _, e := range p.before.Endpoints {
 		if e.Share == 0 {
@@ -252,7 +252,7 @@ func (p *shiftProblem) dividesLocality() bool {
 }
 
 // explain says why the closest trial is not good enough.
-func (p *shiftProblem) explain(closest *trial) error {
+func (p *problem) explain(closest *trial) error {
 	r, share := p.before, phrase.Percent(closest.share)
 	switch {
 	case r.Client == diag.GRPC.String() && !r.HasPick() && p.dividesLocality():

@@ -1,4 +1,4 @@
-package rewrite
+package solver
 
 import (
 	"cmp"
@@ -11,7 +11,7 @@ import (
 
 // reweigh returns a copy of the assignment in which the selection weighs factor times as much. Priorities in which the
 // selection gets no traffic are left alone. ok is false if the weights would overflow.
-func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
+func (p *problem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
 	cla = shallow.WithEndpoints(cmp.Or(p.endpointWeights, p.original))
 	shares, affected := make([]sides, len(cla.GetEndpoints())), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
@@ -53,7 +53,7 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 
 // weightsIn returns the weights of a group's endpoints with their factors, and the factor by which the group as a whole
 // grows unless it keeps its share.
-func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, shares sides, factor float64) (endpoints []scaledWeight, growth float64) {
+func (p *problem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, shares sides, factor float64) (endpoints []scaledWeight, growth float64) {
 	factors := sides{rest: 1, selection: factor}
 	var totals sides
 	for i, e := range cla.Endpoints[g].GetLbEndpoints() {

@@ -1,4 +1,4 @@
-package rewrite
+package solver
 
 import (
 	"cmp"
@@ -15,8 +15,21 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// simulator computes the traffic of an assignment under a fixed client and cluster.
-type simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
+// Simulator computes the traffic of an assignment under a fixed client and cluster.
+type Simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
+
+// Outcome is what the new weights do in one simulation.
+type Outcome struct {
+	Moves  []Move
+	Result *simulate.Result // after the edit
+}
+
+// Move is a share of all requests before and after an edit.
+type Move struct {
+	Of            string // a selector
+	Before, After float64
+	Busy          float64 // After, under load
+}
 
 // UnreachableError explains why no weights give the requested share.
 type UnreachableError struct {
@@ -44,20 +57,20 @@ func ParseShare(text string) (float64, error) {
 	return percent / 100, nil
 }
 
-// maxRounds ends the rounds of solveShift if two simulators keep pulling the weights apart.
+// maxRounds ends the rounds of Solve if two simulators keep pulling the weights apart.
 const maxRounds = 10
 
-// solveShift returns a copy of cla in which the selected endpoints get the target share of all requests under every
+// Solve returns a copy of cla in which the selected endpoints get the target share of all requests under every
 // simulator, and the outcome under each. There must be at least one simulator.
 //
 // Weights that only approximate the share may be the start for closer ones. So the solver runs on its own result until that
 // stays, and a repeated shift has nothing left to change.
-func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+func Solve(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...Simulator) (*endpointv3.ClusterLoadAssignment, []Outcome, error) {
 	refs, err := s.Select(cla) // only once, because it may match on weights
 	if err != nil {
 		return nil, nil, err
 	}
-	problems := make([]*shiftProblem, len(simulators))
+	problems := make([]*problem, len(simulators))
 	for i, run := range simulators {
 		if problems[i], err = newShiftProblem(cla, refs, run); err != nil {
 			return nil, nil, err
@@ -90,19 +103,19 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 	return shifted, outcomes, nil
 }
 
-// solveOnce is one round of solveShift for the problems of all simulators. It returns their original if it finds no closer weights.
+// solveOnce is one round of Solve for the problems of all simulators. It returns their original if it finds no closer weights.
 //
 // Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
 // estimates that factor, rounds the weights and checks them by simulation, so it needs no knowledge of individual policies.
 // The weights of the larger side stay if the share is then as exact; otherwise they change as little as possible. Locality
 // weights change only if endpoint weights cannot give the share.
-func solveOnce(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+func solveOnce(problems []*problem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Outcome, error) {
 	shifted, outcomes, err := solveByPreference(problems, s)
-	if !isUnreachable(err) || !slices.ContainsFunc(problems, (*shiftProblem).isZoneAware) {
+	if !isUnreachable(err) || !slices.ContainsFunc(problems, (*problem).isZoneAware) {
 		return shifted, outcomes, err
 	}
 
-	shifted, outcomes, zoneErr := solveByPreference(grouping.Map(problems, (*shiftProblem).withinZones), s)
+	shifted, outcomes, zoneErr := solveByPreference(grouping.Map(problems, (*problem).withinZones), s)
 	if isUnreachable(zoneErr) {
 		return nil, nil, err
 	}
@@ -114,12 +127,12 @@ func isUnreachable(err error) bool {
 	return ok
 }
 
-func (p *shiftProblem) isZoneAware() bool {
+func (p *problem) isZoneAware() bool {
 	return p.before.ZoneAware.Mode == "direct" || p.before.ZoneAware.Mode == "residual"
 }
 
 // withinZones returns a version of the problem in which zone-aware routing, if it applies, fixes the share of each zone.
-func (p *shiftProblem) withinZones() *shiftProblem {
+func (p *problem) withinZones() *problem {
 	zoned := *p
 	zoned.byZone = p.isZoneAware()
 	zoned.endpointWeights = nil
@@ -127,7 +140,7 @@ func (p *shiftProblem) withinZones() *shiftProblem {
 }
 
 // solveByPreference changes locality weights only if the share cannot be met without that.
-func solveByPreference(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+func solveByPreference(problems []*problem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Outcome, error) {
 	for _, stricter := range keepingSplit(problems) {
 		shifted, outcomes, err := solveAndCheck(stricter, s)
 		if !isUnreachable(err) {
@@ -139,13 +152,13 @@ func solveByPreference(problems []*shiftProblem, s selector.Selector) (*endpoint
 
 // keepingSplit returns the versions of the problems in which weighted localities keep their shares, in order of preference.
 // Under a simulator that ignores locality weights, the share comes first from all other hosts, and then from the same locality.
-func keepingSplit(problems []*shiftProblem) [][]*shiftProblem {
-	isWeighted := func(p *shiftProblem) bool { return p.byLocality }
+func keepingSplit(problems []*problem) [][]*problem {
+	isWeighted := func(p *problem) bool { return p.byLocality }
 	if !slices.ContainsFunc(problems, isWeighted) {
 		return nil
 	}
 
-	var whereWeighted, everywhere []*shiftProblem
+	var whereWeighted, everywhere []*problem
 	for _, p := range problems {
 		stricter := new(*p)
 		stricter.keepsSplit = true
@@ -158,19 +171,19 @@ func keepingSplit(problems []*shiftProblem) [][]*shiftProblem {
 	}
 
 	if grouping.Every(problems, isWeighted) {
-		return [][]*shiftProblem{everywhere}
+		return [][]*problem{everywhere}
 	}
-	return [][]*shiftProblem{whereWeighted, everywhere}
+	return [][]*problem{whereWeighted, everywhere}
 }
 
 // solveAndCheck returns weights that every problem accepts, with the outcome for each.
-func solveAndCheck(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+func solveAndCheck(problems []*problem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Outcome, error) {
 	found, err := solveAll(problems)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	var outcomes []Traffic
+	var outcomes []Outcome
 	for _, p := range problems {
 		t := found
 		if found.problem != p {
@@ -183,15 +196,15 @@ func solveAndCheck(problems []*shiftProblem, s selector.Selector) (*endpointv3.C
 				describe(found.result), describe(p.before), phrase.Percent(t.share))
 		}
 		move := Move{Of: s.String(), Before: p.share(p.before), After: t.share, Busy: p.sum(t.result, (*simulate.Endpoint).ShareUnderLoad)}
-		outcomes = append(outcomes, Traffic{Moves: []Move{move}, Result: t.result})
+		outcomes = append(outcomes, Outcome{Moves: []Move{move}, Result: t.result})
 	}
 	return found.assignment, outcomes, nil
 }
 
 // solveAll chooses the endpoint weights for a simulator that ignores locality weights, if there is one. The locality
 // weights are then still free to meet the target under a simulator that uses them.
-func solveAll(problems []*shiftProblem) (*trial, error) {
-	var flat, weighted *shiftProblem
+func solveAll(problems []*problem) (*trial, error) {
+	var flat, weighted *problem
 	for _, p := range problems {
 		if p.byLocality {
 			weighted = cmp.Or(weighted, p)
@@ -216,8 +229,8 @@ func solveAll(problems []*shiftProblem) (*trial, error) {
 	return both, err
 }
 
-func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref, run simulator) (_ *shiftProblem, err error) {
-	p := &shiftProblem{original: cla, selected: map[selector.Ref]bool{}, simulate: run}
+func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref, run Simulator) (_ *problem, err error) {
+	p := &problem{original: cla, selected: map[selector.Ref]bool{}, simulate: run}
 	for _, r := range refs {
 		p.selected[r] = true
 	}
@@ -232,8 +245,8 @@ func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref,
 
 // startingFrom returns the problem for other weights, whose result is known. They do not change whether the simulator uses
 // locality weights, which takes another simulation to find out.
-func (p *shiftProblem) startingFrom(cla *endpointv3.ClusterLoadAssignment, result *simulate.Result) *shiftProblem {
-	return &shiftProblem{original: cla, before: result, selected: p.selected, target: p.target, simulate: p.simulate, byLocality: p.byLocality}
+func (p *problem) startingFrom(cla *endpointv3.ClusterLoadAssignment, result *simulate.Result) *problem {
+	return &problem{original: cla, before: result, selected: p.selected, target: p.target, simulate: p.simulate, byLocality: p.byLocality}
 }
 
 func describe(r *simulate.Result) string {

@@ -1,9 +1,10 @@
-package rewrite
+package solver
 
 import (
 	"math"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/text/hostfield"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -30,7 +31,7 @@ type pools map[poolID]sides
 
 func refOf(e simulate.Endpoint) selector.Ref { return selector.Ref{Group: e.Group, Index: e.Index} }
 
-func (p *shiftProblem) poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
+func (p *problem) poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
 	inPanic := slices.ContainsFunc(r.Priorities, func(level simulate.Priority) bool { return level.Priority == e.Priority && level.Panic })
 	id := poolID{priority: e.Priority, degraded: e.Class == simulate.ClassDegraded && !inPanic, subset: subsetIndex(r, &e)}
 	isRoutedByZone := p.byZone && e.Priority == 0
@@ -52,10 +53,10 @@ func subsetIndex(r *simulate.Result, e *simulate.Endpoint) int {
 	}
 
 	_, definition := r.Definition(e)
-	return slices.IndexFunc(r.Subset.Parts, func(s simulate.Subset) bool { return s.Hosts > 0 && hasMetadata(definition, s.Match) })
+	return slices.IndexFunc(r.Subset.Parts, func(s simulate.Subset) bool { return s.Hosts > 0 && hostfield.InSubset(definition, s.Match) })
 }
 
-func (p *shiftProblem) side(r selector.Ref) int {
+func (p *problem) side(r selector.Ref) int {
 	if p.selected[r] {
 		return selection
 	}
@@ -63,11 +64,11 @@ func (p *shiftProblem) side(r selector.Ref) int {
 }
 
 // share returns the share of the selection. The selector is not applied again, because it may match on weights.
-func (p *shiftProblem) share(r *simulate.Result) float64 {
+func (p *problem) share(r *simulate.Result) float64 {
 	return p.sum(r, func(e *simulate.Endpoint) float64 { return e.Share })
 }
 
-func (p *shiftProblem) sum(r *simulate.Result, shareOf func(*simulate.Endpoint) float64) (sum float64) {
+func (p *problem) sum(r *simulate.Result, shareOf func(*simulate.Endpoint) float64) (sum float64) {
 	for i := range r.Endpoints {
 		if e := &r.Endpoints[i]; p.selected[refOf(*e)] {
 			sum += shareOf(e)
@@ -76,7 +77,7 @@ func (p *shiftProblem) sum(r *simulate.Result, shareOf func(*simulate.Endpoint) 
 	return sum
 }
 
-func (p *shiftProblem) pools(r *simulate.Result) pools {
+func (p *problem) pools(r *simulate.Result) pools {
 	all := pools{}
 	for _, e := range r.Endpoints {
 		if e.Share > 0 {
