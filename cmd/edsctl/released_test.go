@@ -180,11 +180,11 @@ func TestReleasedJSONTags(t *testing.T) {
 	var lines []string
 	sources := os.DirFS("../..")
 	for output, patterns := range map[string]string{
-		"events": "internal/task/fetch/eventview/*.go internal/task/serve/reload/source.go", "diff": "internal/task/diff/diffview/*.go",
+		"events": "internal/task/fetch/eventview/*.go internal/task/serve/serveview/*.go internal/task/serve/reload/source.go", "diff": "internal/task/diff/diffview/*.go",
 		"validate":  "internal/report/findings/*.go internal/report/json.go",
 		"recording": "internal/live/xds/record*.go", "version": "internal/cli/version.go",
-		"simulate": "internal/task/simulate/simulateview/*.go", "rules": "internal/command/rulesview/*.go",
-		"status":   "internal/task/status/drift/report*.go internal/traffic/observation/*.go",
+		"simulate": "internal/task/simulate/simulateview/*.go", "rules": "internal/command/rules/*.go",
+		"status":   "internal/task/status/drift/report*.go internal/traffic/shares/observed.go",
 		"reason":   "internal/task/status/drift/reason*.go internal/admin/admindump/fact.go",
 		"load":     "internal/traffic/hostload/*.go internal/task/diff/result/loads.go",
 		"delivery": "internal/admin/delivery/delivery.go",
