@@ -118,6 +118,8 @@ func (set *Set) HasProxies(isSaved func([]*workspace.File) bool) bool {
 }
 
 // nodeToSend returns the node as which a server is asked, or nil if the run has no proxy or a flag names a client.
+// The proxy's static clusters are not taken over, so a served cluster that one of them hides is a difference in diff, unless
+// the user passes --bootstrap.
 func (set *Set) nodeToSend(p *proxy) *connect.ProxyNode {
 	if p == nil || set.Connection.NamesClient() {
 		return nil

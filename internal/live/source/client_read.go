@@ -131,6 +131,7 @@ func (c *Client) readPages(ctx context.Context, get pageGetter, purpose Purpose)
 
 	s := FromAdmin(admin)
 	s.isTorn = slices.ContainsFunc(admin.Dump.Resources, pagesDisagreeOn)
+	// A fetch goes on without statistics that it cannot read, unless a cluster is empty.
 	needsZeros := slices.ContainsFunc(s.Assignments, Held.isEmptyEDS) // only they show that an assignment never arrived
 	isOptional := purpose == ForFetch && !needsZeros
 	pages.UsedOnly = isOptional && len(c.Names) > 0

@@ -30,7 +30,8 @@ func (*clusterNamesError) Error() string {
 	return "some names are those of clusters with another service_name"
 }
 
-// named asks for the assignments that the user has named. A name that gets none may be that of a cluster.
+// named asks for the assignments that the user has named. A name that gets none may be that of a cluster. An
+// assignment therefore wins over a cluster of the same name, even if that cluster asks for another assignment.
 func (f *fetch) named(ctx context.Context) error {
 	f.requests.given = grouping.Set(f.server.Names, func(name string) string { return name })
 	err := f.endpoints(ctx, f.server.Names)

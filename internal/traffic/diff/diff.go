@@ -56,8 +56,8 @@ type Change struct {
 	Text   string `json:"text,omitempty"`  // describes a change that Old and New cannot
 	File   string `json:"file,omitempty"`
 	Line   int    `json:"line,omitempty"`
-	InOld  bool   `json:"in_old,omitempty"` // File and Line are those of the old side
-	// OldFile and OldLine are the place on the old side. They are set only in a template.
+	InOld  bool   `json:"in_old,omitempty"` // File and Line are those of the old version
+	// OldFile and OldLine are the position in the old version. They are set only in a template.
 	OldFile string `json:"-"`
 	OldLine int    `json:"-"`
 	// Summary describes the change for people, if it can say more than the other fields. It may have several lines.

@@ -51,7 +51,7 @@ const (
 	//
 	// REVIEW: a cluster or route configuration is removed or renamed, and the input does not show whether it is in use.
 	//
-	// REVIEW: a running proxy has a listener from LDS, and the LDS file on the other side has none.
+	// REVIEW: a running proxy has a listener from LDS, and the LDS file that you compare it with has none.
 	//
 	// REVIEW: you remove hosts from a cluster that serves only requests for a subset, and no route in the input leads to it.
 	ReasonRemoved = "removed"
@@ -59,7 +59,7 @@ const (
 	//
 	// REVIEW: an assignment moves from a file that Envoy loads to one that nothing loads.
 	//
-	// REVIEW: in a narrowed comparison without `--base`, the CDS file with the cluster is gone.
+	// REVIEW: you compare only a part of the configuration without `--base`, and the CDS file with the cluster is gone.
 	//
 	// REVIEW: a new bootstrap names a file that is missing.
 	//
@@ -117,9 +117,9 @@ const (
 	//
 	// REVIEW with `--base`: a glob in `--cluster` cannot be applied to the base, as when you delete one of its clusters.
 	//
-	// REVIEW: the old side is a file or a pipe without configuration, as after a failed download.
+	// REVIEW: the old version is a file or a pipe without configuration, as after a failed download.
 	ReasonNotCompared = "not-compared"
-	// REVIEW: the old side cannot be rendered.
+	// REVIEW: the old version cannot be rendered.
 	ReasonBaseUnrendered = "base-unrendered"
 	// REVIEW: a new host has another port or health-check port than the old hosts, or is the only one with a loopback
 	// address. The port is not checked if there are at least three old hosts and each has a different port.

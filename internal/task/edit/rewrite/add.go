@@ -106,7 +106,7 @@ func (p *syncPlan) weightOfNewGroup(group *endpointv3.LocalityLbEndpoints, hosts
 }
 
 // newPlace returns the place of a host that fits no group. That is the one that sync would choose, unless it would have to guess,
-// or would leave priority 0 empty.
+// or would leave priority 0 empty. If the existing localities disagree on the priority, sync refuses, and add uses priority 0.
 func (p *syncPlan) newPlace(h *hostlist.Host) (hostlist.Place, error) {
 	candidates := p.possiblePlaces(h.Place, p.old.GetEndpoints())
 	hasPrimary := slices.ContainsFunc(p.old.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == 0 })
