@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 // proxyTexts has what one proxy receives: the text of each resource, by the name of its file in the finest arrangement.
@@ -119,7 +121,7 @@ func TestVerdictIgnoresArrangement(t *testing.T) {
 	}
 
 	edits := proxyEdits()
-	for seed := range 4 * len(edits) {
+	for seed := range testsample.Count(2, 4) * len(edits) {
 		rng := rand.New(rand.NewPCG(uint64(seed), 1))
 		isLoaded, kind := seed/len(edits)%2 == 0, seed%len(edits)
 		prod, staging := newProxyTexts(1, isLoaded), newProxyTexts(2, isLoaded)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 const outageBootstrap = `
@@ -152,8 +153,9 @@ func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
 				}
 				ask := func(forms []string) {
 					for _, form := range forms {
-						for _, narrowing := range []string{"", " --name web", " --scope assignments"} {
-							expect(form + narrowing)
+						narrowed := []string{form, form + " --name web", form + " --scope assignments"}
+						for _, args := range testsample.Of(narrowed, 1, 0, func(args string) string { return name + change + args }) {
+							expect(args)
 						}
 					}
 				}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 const loadingBootstrap = "proxy/envoy.yaml"
@@ -87,7 +89,7 @@ func TestGateAgreesFromEveryPath(t *testing.T) {
 		t.Skip(err)
 	}
 
-	const seeds = 52
+	seeds := testsample.Count(13, 52) // the sample has each change once
 	failed := 0
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(uint64(seed), 0))

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 // repository has the text of each file by its name.
@@ -232,7 +233,7 @@ func TestGateAccountsForEveryChange(t *testing.T) {
 		}
 	}
 	drawn := map[string]bool{}
-	for seed := range uint64(120) {
+	for seed := range uint64(testsample.Count(54, 120)) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		harm, flaws := drawOne(rng, harmfulEdits()...), drawImperfections(rng)
 		was, now := sound.with(flaws...), sound.with(harm).with(flaws...)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 )
 
@@ -87,7 +88,7 @@ func TestNameKeepsItsReasons(t *testing.T) {
 		t.Skip(err)
 	}
 
-	const seeds = 16
+	seeds := testsample.Count(5, 16)
 	kept, dropped := 0, 0
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(uint64(seed), 0))

@@ -15,10 +15,11 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 )
 
-var syncCases = flag.Int("sync-cases", 40, "cases of TestSyncPassesTheGate and TestEditWarnsWhenTheGateObjects")
+var syncCases = flag.Int("sync-cases", testsample.Count(24, 40), "cases of TestSyncPassesTheGate and TestEditWarnsWhenTheGateObjects")
 
 // drawnHost is the endpoint 192.0.2.NUMBER:80. Those in zone c have priority 1.
 type drawnHost struct {

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 // sharingBootstrap takes the action of its route and the fallback policy of its cluster.
@@ -65,7 +67,7 @@ func TestOrderOfEqualBootstrapsChangesNoExitCode(t *testing.T) {
 		sharedCartHosts + "    load_balancing_weight: 9\n",
 	}
 	var commands []string
-	for _, paths := range []string{".", "eds", "eds/cart.yaml", "eds --cluster *.yaml"} {
+	for _, paths := range testsample.OfNames([]string{".", "eds", "eds/cart.yaml", "eds --cluster *.yaml"}, 1, 0) {
 		commands = append(commands,
 			"validate --fail-on warning "+paths,
 			"simulate --max-failed 0% "+paths,

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 // drawPreviewed writes a bootstrap and its EDS file, which has the hosts 192.0.2.1 to 192.0.2.9. The last one is draining.
@@ -85,7 +86,7 @@ func TestPreviewEqualsEditThenSimulate(t *testing.T) {
 		if verb.Name == "rename" {
 			continue
 		}
-		for seed := range uint64(4) {
+		for seed := range uint64(testsample.Count(1, 4)) {
 			t.Run(fmt.Sprint(verb.Name, "/", seed), func(t *testing.T) {
 				checkPreview(t, rand.New(rand.NewPCG(seed, uint64(i))), verb.Name)
 			})

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -108,8 +109,9 @@ func TestClaimsAreShortAndTablesFit(t *testing.T) {
 	names := regexp.MustCompile(`(zone=)?` + longZone + `\w|\[[\w:]+\]:8080|without locality weights`)
 	header := regexp.MustCompile(`\A(Failures, worst first.*\n)?(endpoint|failure)  `)
 
+	seeds := testsample.Count(36, 120)
 	tables := 0
-	for seed := range uint64(120) {
+	for seed := range uint64(seeds) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		flags := drawFlags(rnd,
 			[]string{"", "--fail zone=ZONE-a", "--fail 50%", "--unreachable zone=ZONE-a", "--fail zone=ZONE-c --unreachable zone=ZONE-b --compare"},
@@ -141,7 +143,7 @@ func TestClaimsAreShortAndTablesFit(t *testing.T) {
 			}
 		}
 	}
-	if tables < 100 {
+	if tables < seeds*5/6 {
 		t.Errorf("only %d tables were checked", tables)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 func httpFilterOf(config string) string {
@@ -38,7 +39,7 @@ func TestUnrelatedFilterChangesNoExitCode(t *testing.T) {
 	for _, command := range commands {
 		seen[command] = map[int]bool{}
 	}
-	for seed := range 32 {
+	for seed := range testsample.Count(18, 32) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(uint64(seed), 0))
 			site := subsetSite{route: drawOne(rng, toWeb, toV1, toV2, toBoth, mirrorsV2), cluster: drawOne(rng, noFallback, anyEndpoint, defaultV1)}

@@ -75,20 +75,33 @@ func TestEndpointsFromLEDS(t *testing.T) {
 
 // The scenarios of the other tests are compared in the same way.
 func TestValidateReportsCertainFailures(t *testing.T) {
-	dir := t.TempDir() // in place, each run would also search the repository for bootstraps
-	must(t, os.CopyFS(dir, os.DirFS(testcache.Path(t, "../../../../testdata/lint"))))
-	t.Chdir(dir)
+	rules, err := filepath.Glob(testcache.Path(t, "../../../../testdata/lint/*"))
+	must(t, err)
+
+	failures := 0
+	for _, rule := range rules {
+		t.Run(filepath.Base(rule), func(t *testing.T) { failures += checkInputsOfRule(t, rule) })
+	}
+
+	t.Logf("%d failures were compared for %d rules", failures, len(rules))
+	if failures < 30 {
+		t.Error("want at least 30")
+	}
+}
+
+// checkInputsOfRule calls checkValidateAgrees for each file in a rule's directory, and returns the sum.
+func checkInputsOfRule(t *testing.T, rule string) (failures int) {
+	t.Chdir(t.TempDir()) // beside the other rules, each run would search all their files for bootstraps
+	must(t, os.CopyFS(filepath.Base(rule), os.DirFS(rule)))
 	paths, err := filepath.Glob("*/*.yaml")
 	must(t, err)
+
 	config := new(scenario).config()
-	failures := 0
 	for _, path := range paths {
 		report, err := diagnose.RunForClients(t.Context(), config, []string{path}, diagnose.Question{VersionKnown: true})
 		if err == nil { // the others cannot be parsed, or hold no configuration
 			failures += checkValidateAgrees(t, config, []string{path}, report)
 		}
 	}
-	if failures < 30 {
-		t.Errorf("only %d failures were compared in %d files", failures, len(paths))
-	}
+	return failures
 }
