@@ -97,13 +97,18 @@ var (
 	}
 )
 
+// commandTree is built once, because a worker checks thousands of runs.
+var commandTree = sync.OnceValue(func() *cobra.Command {
+	return cli.NewRoot(&console.Env{Getenv: func(string) string { return "" }})
+})
+
 // foreignFlags returns the flags that the output of a run names and that do not exist. A flag belongs to the command line
 // that it is quoted in, or else to the command that ran.
 func foreignFlags(args []string, output string) []string {
 	if !strings.Contains(output, "--") {
 		return nil
 	}
-	root := cli.NewRoot(&console.Env{Getenv: func(string) string { return "" }})
+	root := commandTree()
 	var found []string
 	check := func(cmd *cobra.Command, text string) {
 		for _, match := range namedFlag.FindAllStringSubmatch(text, -1) {

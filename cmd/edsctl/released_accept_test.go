@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 // approvedChange is a change to testdata/released/accept/repo, with the arguments that approved it in the release.
@@ -38,8 +40,12 @@ func TestReleasedAccept(t *testing.T) {
 	if err := decoder.Decode(&changes); err != nil {
 		t.Fatal(err)
 	}
+	if len(changes) == 0 {
+		t.Fatal("cases.json has no changes")
+	}
+
 	path := pathWithWorkers(t)
-	for _, change := range changes {
+	for _, change := range testsample.Of(changes, 16, 0, func(c approvedChange) string { return c.Name }) {
 		t.Run(change.Name, func(t *testing.T) {
 			t.Parallel()
 			repo := changedRepo(t, change, path)

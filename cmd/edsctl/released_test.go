@@ -18,7 +18,6 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cli"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
 // releasedDir holds what the last release promised; see its README.
@@ -59,9 +58,8 @@ func runInReleasedProject(t *testing.T, args ...string) (stdout []byte, exitCode
 
 func runInReleased(t *testing.T, dir string, args ...string) (stdout []byte, exitCode int) {
 	t.Helper()
-	testcache.DependOn(t, releasedDir)
 	cmd := exec.CommandContext(t.Context(), "edsctl", args...)
-	cmd.Dir = filepath.Join(releasedDir, dir)
+	cmd.Dir = filepath.Join(copyOutsideRepository(t, releasedDir), dir)
 	cmd.Env = append(cmd.Environ(), "XDG_CONFIG_HOME="+t.TempDir())
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

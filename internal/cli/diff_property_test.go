@@ -223,7 +223,7 @@ func gateVerdict(t *testing.T, before, after repository, withGit bool) string {
 // working directory.
 func TestGateAccountsForEveryChange(t *testing.T) {
 	if testing.Short() {
-		t.Skip("needs all of its seeds, which take minutes under the race detector")
+		t.Skip("needs dozens of seeds, which take minutes under the race detector")
 	}
 	_, noGit := exec.LookPath("git")
 	sound := drawnSite{siteBootstrap, siteEndpoints}

@@ -175,14 +175,17 @@ func TestImportFromAnotherModule(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const module = "github.com/edsctl/edsctl"
+
+	// A workspace shares this module's compiled packages. With a replace directive and -trimpath, they would be compiled again.
 	var out []byte
 	for _, args := range [][]string{
-		{"mod", "edit", "-module=example.com/consumer", "-require=" + module + "@v0.0.0", "-replace=" + module + "=" + root},
+		{"mod", "edit", "-module=example.com/consumer"},
+		{"work", "init", ".", root},
 		{"run", "."},
 	} {
 		cmd := exec.CommandContext(t.Context(), "go", args...)
 		cmd.Dir = dir
+		cmd.Env = append(cmd.Environ(), "GOWORK="+filepath.Join(dir, "go.work"))
 		if out, err = cmd.CombinedOutput(); err != nil {
 			t.Fatalf("go %s: %v\n%s", args[0], err, out)
 		}

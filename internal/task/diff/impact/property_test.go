@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/internal/dev/fieldchange"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -29,7 +30,7 @@ func TestEveryChangedFieldIsReported(t *testing.T) {
 	// These can change without a change of meaning: Envoy ignores total_weight and the names of static layers, and an empty
 	// message equals a missing one for the others.
 	meaningless := regexp.MustCompile(`\.total_weight$|layers\[\d\]\.name$|^cluster_manager$|load_assignment\.policy$`)
-	seeds := uint64(250)
+	seeds := uint64(testsample.Count(50, 250))
 	if testing.Short() { // the race detector makes each comparison about ten times slower
 		seeds = 25
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/task/diff/gate"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 )
@@ -171,7 +172,7 @@ func (p toyProxy) files() fileSet {
 
 func TestRandomHarmFailsTheGate(t *testing.T) {
 	t.Parallel()
-	pairs := 200
+	pairs := testsample.Count(60, 200)
 	if testing.Short() {
 		pairs = 60
 	}
