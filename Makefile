@@ -47,15 +47,14 @@ build-istio:
 	$(GO) -C cmd/edsctl-istio build -ldflags '$(LINKFLAGS)' -o ../../bin/edsctl-istio .
 
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
-# make lint runs go vet, which first analyses all of Envoy's API.
+# go vet would first analyse all of Envoy's API, so its checks are left to make lint.
 test:
 	$(GO_TEST) -skip '$(OUTSIDE_INPUTS)' ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
 # The changed packages, and the three that test whole commands and reports. Linking the tests of all packages would take minutes.
-# Many tests of internal/cli wait for servers, so more of them run at once than there are cores.
 test-short:
-	$(GO_TEST) -short -parallel 8 -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./internal/report ./cmd/edsctl ./internal/cli
+	$(GO_TEST) -short -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./internal/report ./cmd/edsctl ./internal/cli
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio
@@ -65,23 +64,26 @@ test-istio: build-istio
 
 # The HTML reports in headless Chromium. Needs chromium and chromedriver.
 test-browser: build
-	$(GO) test -count=1 -tags browser ./conformance/browser
+	$(GO) test -vet=off -count=1 -tags browser ./conformance/browser
 
 # The race detector needs a compilation of its own, which is a fifth faster without debug information.
+# It makes the tests of internal/cli so slow that more of them than there are cores would miss their time limits.
 check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
 	sh .ci/check-dead-code '$(DEADCODE)'
 	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
-	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m -skip '$(CORPUS_TESTS)' $(RACE)
+	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m \
+		-parallel $$(getconf _NPROCESSORS_ONLN) -skip '$(CORPUS_TESTS)' $(RACE)
 
-# All standard linters apply to the code written since the first release, and staticcheck to everything. Most files have moved since
-# then, and beyond its usual limit of renames, git would take them for new ones.
+# govet and staticcheck first analyse every dependency, which takes minutes, so they share one run.
+# errcheck and ineffassign apply only to the code written since the first release. Most files have moved since then, and beyond its
+# usual limit of renames, git would take them for new ones.
 lint:
 	@sh .ci/check-format
-	$(GO) vet ./...
-	GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=diff.renameLimit GIT_CONFIG_VALUE_0=20000 $(GOLANGCI_LINT) run --new-from-rev 236459d
-	$(GOLANGCI_LINT) run --enable-only staticcheck,unused
+	$(GOLANGCI_LINT) run --enable-only govet,staticcheck,unused
+	GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=diff.renameLimit GIT_CONFIG_VALUE_0=20000 \
+		$(GOLANGCI_LINT) run --enable-only errcheck,ineffassign --new-from-rev 236459d
 	cd tools && $(GOLANGCI_LINT) run --new-from-rev 236459d
 
 lint-scripts:
