@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 // repository has the text of each file by its name.
@@ -222,7 +223,7 @@ func gateVerdict(t *testing.T, before, after repository, withGit bool) string {
 // working directory.
 func TestGateAccountsForEveryChange(t *testing.T) {
 	if testing.Short() {
-		t.Skip("needs all of its seeds, which take minutes under the race detector")
+		t.Skip("needs dozens of seeds, which take minutes under the race detector")
 	}
 	_, noGit := exec.LookPath("git")
 	sound := drawnSite{siteBootstrap, siteEndpoints}
@@ -232,7 +233,7 @@ func TestGateAccountsForEveryChange(t *testing.T) {
 		}
 	}
 	drawn := map[string]bool{}
-	for seed := range uint64(120) {
+	for seed := range uint64(testsample.Count(54, 120)) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		harm, flaws := drawOne(rng, harmfulEdits()...), drawImperfections(rng)
 		was, now := sound.with(flaws...), sound.with(harm).with(flaws...)
