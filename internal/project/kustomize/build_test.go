@@ -214,6 +214,8 @@ func TestOnlyCertainRefusalsAreInvalid(t *testing.T) {
 		"commonAnnotations: {a: on}":          `"a" in commonAnnotations must be a string, but on is a boolean unless it is quoted`,
 		"replicas: [{count: '2'}]":            "count must be a number, not a string",
 		"replicas:\n- count: ${COUNT}":        "",
+		`replicas: [{count: !!int "2"}]`:      "",
+		"commonAnnotations: {a: 0x1p-2}":      "",
 		"replicas: [{count: COUNT}]":          "",
 
 		own + misspelt: `the entry of replicas for "envoj" matches no Deployment or StatefulSet; did you mean "envoy"?`,
@@ -224,12 +226,18 @@ func TestOnlyCertainRefusalsAreInvalid(t *testing.T) {
 		"resources: [d.yaml, empty.yaml]\n" + misspelt:                  "",
 		"resources: [d.yaml, template.yaml]\n" + misspelt:               "",
 
+		own + "patches: [{patch: '[{op: add, path: /spec, value: {}}]'}]":                        "a JSON patch needs a target",
+		own + "patches: [{patch: '[{op: add, path: /spec, value: {}}]', target: {name: envoy}}]": "",
+		"resources: [../mid]\nnamePrefix: q-\nreplicas: [{name: q-envoy}]\n" +
+			"patches: [{options: {allowNameChange: true}, patch: '{apiVersion: apps/v1, kind: Deployment, metadata: {name: envoy}}'}]": "",
+
 		own + patch("v1", "Service", "name: front"):                       "",
 		own + patch("v1", "Service", "name: fronts"):                      `the patch of Service fronts matches no object; did you mean "front"?`,
 		own + patch("v1", "Deployment", "name: envoy"):                    "the patch of Deployment envoy has another apiVersion than that object",
 		own + patch("apps/v1", "Deployment", "name: envoy, namespace: a"): "the patch of Deployment a/envoy has another namespace than that object",
 	} {
 		p := evaluate(t, files{
+			"mid/": own + "namePrefix: p-", "mid/d.yaml": "{apiVersion: apps/v1, kind: Deployment, metadata: {name: envoy}}",
 			"top/": text, "top/empty.yaml": "", "top/template.yaml": "{apiVersion: apps/v1, kind: Deployment, metadata: {name: '${NAME}'}}",
 			"top/d.yaml": "{apiVersion: apps/v1, kind: Deployment, metadata: {name: envoy}}\n---\n{apiVersion: v1, kind: Service, metadata: {name: front}}",
 		})

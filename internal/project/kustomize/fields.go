@@ -122,6 +122,8 @@ func (p *parser) checkScalar(n document.Node, want scalarType, what string) *Pro
 	switch got := typeOf(n); {
 	case got == want:
 		return nil
+	case n.Tag() != "" && n.Tag() != "!!str": // the tag decides, and not the text
+		return nil
 	case want == textType:
 		return problemAt(p.placeOf(n), Invalid, "%s must be a string, but %s is %s unless it is quoted", what, n.Text(), got)
 	case got == textType && n.Style() == document.Plain: // a script may replace the word

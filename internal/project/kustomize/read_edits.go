@@ -124,16 +124,23 @@ func (p *parser) readPatch(entry, text, path document.Node) {
 	for _, doc := range docs {
 		at := Place{file, doc.Root.Span()}
 		switch {
+		case isJSONPatch(doc.Root) && !target.IsValid():
+			p.report(entry, Invalid, "a JSON patch needs a target")
 		case doc.Root.Kind() == document.Sequence:
 			p.addEdit(&Edit{Place: at, Means: JSONPatch, Target: selectorOf(target), Node: doc.Root})
 		case doc.Root.Kind() == document.Mapping && target.IsValid():
 			p.addEdit(&Edit{Place: at, Means: MergePatch, Target: selectorOf(target), Node: doc.Root, mayRename: mayRename, mayChangeKind: mayChangeKind})
 		default:
 			for _, o := range k8s.Objects(doc) {
-				p.addEdit(&Edit{Place: at, Means: MergePatch, Target: Selector{ID: o.ID, isExact: true, version: wholePattern(versionIn(o.APIVersion))}, Node: o.Node})
+				named := Selector{ID: o.ID, isExact: true, version: wholePattern(versionIn(o.APIVersion))}
+				p.addEdit(&Edit{Place: at, Means: MergePatch, Target: named, Node: o.Node, mayRename: mayRename})
 			}
 		}
 	}
+}
+
+func isJSONPatch(n document.Node) bool {
+	return slices.ContainsFunc(k8s.Items(n), func(operation document.Node) bool { return k8s.Child(operation, "op").IsValid() })
 }
 
 // readReplacements reads an entry of replacements, which may name a file with several.

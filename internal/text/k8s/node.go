@@ -99,6 +99,9 @@ func scalar(n document.Node) any {
 	if i, err := strconv.ParseInt(s, 0, 64); err == nil {
 		return i
 	}
+	if strings.ContainsAny(s, "xX") { // Go has hexadecimal floats, but YAML has none
+		return s
+	}
 	if f, err := strconv.ParseFloat(s, 64); err == nil && !math.IsInf(f, 0) && !math.IsNaN(f) {
 		return f
 	}
