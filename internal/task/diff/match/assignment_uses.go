@@ -2,7 +2,6 @@ package match
 
 import (
 	"cmp"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -21,7 +20,8 @@ type use struct {
 	cluster string
 }
 
-// usesIn returns the assignments that a cluster holds or loads, by their use. It leaves out a use that several have.
+// usesIn returns the assignment that each cluster holds or loads, or else the one that it asks a server for. It leaves out a use
+// that several have.
 func (c *Comparison) usesIn(s *side.Index, assignments []workspace.Assignment) map[use]*eds.Resource {
 	pairOf := map[*side.Proxy]ProxyPair{}
 	for _, p := range c.Proxies {
@@ -36,8 +36,11 @@ func (c *Comparison) usesIn(s *side.Index, assignments []workspace.Assignment) m
 	}
 
 	uses := map[use]*eds.Resource{}
-	inUse := slices.DeleteFunc(slices.Clone(assignments), func(a workspace.Assignment) bool { return !isInUse(a.Resource) })
-	for _, same := range grouping.By(inUse, useOf) {
+	withCluster := grouping.Where(assignments, func(a workspace.Assignment) bool { return a.Cluster != nil })
+	for _, same := range grouping.By(withCluster, useOf) {
+		if own := grouping.Where(same, func(a workspace.Assignment) bool { return isInUse(a.Resource) }); len(own) > 0 {
+			same = own
+		}
 		if len(same) == 1 {
 			uses[useOf(same[0])] = same[0].Resource
 		}
@@ -51,11 +54,11 @@ func isInUse(r *eds.Resource) bool {
 }
 
 // followClusters corrects pairs that were made by file, so that a cluster's new hosts are compared with its old ones wherever
-// either are. Removed assignments stay last.
+// either are. New hosts from a server keep their pair, because they may be another environment's. Removed assignments stay last.
 func (c *Comparison) followClusters(byFile []diff.Pair, before, after map[use]*eds.Resource) []diff.Pair {
 	partners := map[*eds.Resource]*eds.Resource{}
 	for u, now := range after {
-		if was := before[u]; was != nil {
+		if was := before[u]; was != nil && isInUse(now) {
 			partners[was], partners[now] = now, was
 		}
 	}
