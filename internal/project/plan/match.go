@@ -79,6 +79,7 @@ type chosen struct {
 	pairs    []pair
 	has      map[[2]*item]bool
 	isPaired map[*item]bool
+	seekers  finder // of the askers that are not settled; nil until it is needed
 }
 
 func (c *chosen) add(p pair) {
@@ -119,6 +120,7 @@ func (c *chosen) addNearestFirst(rivals []*item, answers finder) {
 				best, round = near, nil
 			}
 			if near == best {
+				found = c.withoutVariants(found, near)
 				round = append(round, grouping.Map(found, func(answer *item) pair { return pair{asker, answer, deployment.Nearest} })...)
 			}
 		}
@@ -132,6 +134,27 @@ func (c *chosen) addNearestFirst(rivals []*item, answers finder) {
 		}
 		free = slices.DeleteFunc(free, func(asker *item) bool { return isTaken[asker] })
 	}
+}
+
+// withoutVariants breaks a tie such as that of prod.yaml and prod-eu.yaml: an answer whose path only adds words to that of another
+// is left to a nearer asker, if it has one.
+func (c *chosen) withoutVariants(tied []*item, near nearness) []*item {
+	if len(tied) < 2 {
+		return tied
+	}
+
+	plainest := slices.MinFunc(tied, func(a, b *item) int { return cmp.Compare(len(a.at.words), len(b.at.words)) })
+	return grouping.Where(tied, func(answer *item) bool {
+		return !answer.at.addsWordsTo(plainest.at) || !c.hasNearerAsker(answer, near)
+	})
+}
+
+func (c *chosen) hasNearerAsker(answer *item, than nearness) bool {
+	if c.seekers == nil {
+		c.seekers = newFinder(grouping.Where(c.askers, func(i *item) bool { return !c.isSettled[i] }))
+	}
+	near, _ := c.seekers.nearest(answer, func(asker *item) bool { return c.permits(asker, answer) })
+	return near.compare(than) > 0
 }
 
 func (c *chosen) addNearestAnswers(askers []*item, answers finder, origin deployment.Origin) {

@@ -45,6 +45,11 @@ func (p *position) within(part int) *position {
 	return inner
 }
 
+// addsWordsTo reports whether a path has all the words of another, and more.
+func (p *position) addsWordsTo(other *position) bool {
+	return len(p.words) > len(other.words) && grouping.Every(other.words, func(word string) bool { return slices.Contains(p.words, word) })
+}
+
 // canPair reports whether the places of two items allow a pair that no reference makes.
 func canPair(x, y *item) bool {
 	a, b := x.at, y.at
