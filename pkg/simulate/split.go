@@ -237,6 +237,14 @@ func (c *composite) isAmbiguous(u *upstream) bool {
 	return ok && u.resource == nil && set.FindsCluster(u.name)
 }
 
+// hasSeveralAssignments reports whether the set gives a cluster no hosts because it could have several sets of them.
+func (c *composite) hasSeveralAssignments(cluster *eds.Resource) bool {
+	set, ok := c.set.(interface {
+		HostsOf(cluster *eds.Resource) []*eds.Resource
+	})
+	return ok && len(set.HostsOf(cluster)) > 1
+}
+
 // clientLacks reports whether the clusters are those of a running client, which says that it cannot use this one.
 func (c *composite) clientLacks(u *upstream) bool {
 	client, ok := c.set.(interface{ ClientLacks(cluster string) bool })
@@ -269,6 +277,9 @@ func (c *composite) unknown(u *upstream) string {
 	case kind == kindEDS && r.Kind() != eds.KindAssignment:
 		if r.Cluster != nil && r.File != r.Cluster.File {
 			return "its EDS file has no usable assignment"
+		}
+		if c.hasSeveralAssignments(r) {
+			return "several files have its endpoints; declare the environments"
 		}
 		return "its endpoints are not in the input; add its EDS file or use a config dump with include_eds"
 	case c.client == diag.Envoy && policyUnknown(r, version):
