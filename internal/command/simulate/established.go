@@ -36,7 +36,8 @@ func (l *subjectLoader) rejectionsAround(inv *workspace.Inventory) func(*eds.Res
 	return inv.NeighbourRejections(l.name, l.shared.AsDocumented)
 }
 
-// brokenBuildError returns an error if Kustomize refuses a build, so that no proxy gets what the limits would check.
+// brokenBuildError returns an error if Kustomize refuses any selected build. The limits cannot be checked for its proxies, even if
+// another build deploys the same files.
 func (l *subjectLoader) brokenBuildError(inv *workspace.Inventory) error {
 	if !l.hasLimits() {
 		return nil
