@@ -24,11 +24,14 @@ type Deployment struct {
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
 	cdsResponses       int
 	hasServedListeners bool
+	hasInferredRoutes  bool // only a name says that a listener gets one of its route configurations
 	hasOnlyRequested   bool // so far, while it is being linked
 
 	// reached has the clusters that its routes were paired with. One is nil if several are equally likely.
 	reached map[string]*eds.Resource
 	tied    map[string][]*eds.Resource // those several
+	// isLastResort is true for those of reached whose cluster or hosts were paired only for want of others.
+	isLastResort map[string]bool
 	// served has the route configurations that its listeners were paired with.
 	served map[string]*eds.RouteConfig
 
@@ -55,6 +58,9 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	}
 	return nil
 }
+
+// ReachesAsLastResort reports whether the routes were paired with a cluster or its hosts only because no other file has them.
+func (d *Deployment) ReachesAsLastResort(cluster string) bool { return d.isLastResort[cluster] }
 
 // ClientLacks reports whether a running gRPC client says that it has no usable version of a cluster. d may be nil.
 func (d *Deployment) ClientLacks(cluster string) bool {

@@ -9,10 +9,15 @@ import (
 // ShowsAllClusters reports whether a bootstrap has every cluster of its proxy, or loads it from a file that could be read. b may be nil.
 func ShowsAllClusters(b *eds.Bootstrap) bool { return b != nil && (!b.HasCDS || b.CDSClusters != nil) }
 
-// HasAllClusters reports whether the input has the whole CDS response, and the one bootstrap that asks for it. A bootstrap without
-// CDS may be that of a development proxy, which only shares a name with the routes. One of several is only a guess. d may be nil.
+// HasAllClusters reports whether the input has every cluster of a proxy that is certain to get the served resources. d may be nil.
 func (d *Deployment) HasAllClusters() bool {
-	return d.Complete() && d.Bootstrap != nil && d.Bootstrap.HasCDS && !d.dumped && !d.set.links.HasRival[d.Bootstrap]
+	if !d.Complete() || d.Bootstrap == nil || d.dumped || d.set.links.HasRival[d.Bootstrap] {
+		return false
+	}
+
+	// Without CDS it may be a development proxy that only shares a name with the routes, unless an environment lists both.
+	hasDeclaredRoutes := len(d.served) > 0 && !d.hasInferredRoutes && !d.set.links.HasServedListeners[d.Bootstrap]
+	return d.Bootstrap.HasCDS || hasDeclaredRoutes
 }
 
 // Lacks reports whether the deployment is Complete and has no cluster of that name. d may be nil.

@@ -77,7 +77,7 @@ type Links struct {
 	Suppliers map[Group][]Group
 	// HasServedListeners has the proxies whose listeners from a server are in the input.
 	HasServedListeners map[*eds.Bootstrap]bool
-	// HasRival has the proxies whose served clusters or listeners may as well be meant for another.
+	// HasRival has the proxies whose served clusters or listeners may as well be meant for one with other static clusters.
 	HasRival map[*eds.Bootstrap]bool
 	// Replaced has the messages that every environment which lists them replaces.
 	Replaced map[proto.Message]bool

@@ -51,7 +51,8 @@ func (d *Deployment) withRouting(listeners []eds.Listener, routes []eds.RouteCon
 	return &Deployment{
 		File: d.File, Bootstrap: d.Bootstrap, set: d.set, clusters: d.clusters, aggregates: d.aggregates,
 		retired: d.retired, dumped: d.dumped, cdsResponses: d.cdsResponses, whole: d, reached: d.reached, served: d.served,
-		tied: d.tied, suppliers: d.suppliers, listeners: listeners, routes: routes,
+		tied: d.tied, isLastResort: d.isLastResort, suppliers: d.suppliers, listeners: listeners, routes: routes,
+		hasInferredRoutes: d.hasInferredRoutes,
 	}
 }
 

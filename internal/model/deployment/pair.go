@@ -213,6 +213,7 @@ func (s *Set) addReaches() {
 
 	for _, t := range grouping.Distinct(targets) {
 		t.from.reach(t.cluster, s.choose(candidates[t]))
+		t.from.isLastResort[t.cluster] = grouping.Every(candidates[t], func(c candidate) bool { return c.evidence.Origin == LastResort })
 	}
 }
 

@@ -104,6 +104,7 @@ func (s *Set) addRequests() {
 			continue
 		}
 		d.served[routes.GetName()] = &eds.RouteConfig{Message: routes, File: request.Routes.File}
+		d.hasInferredRoutes = d.hasInferredRoutes || request.IsInferred()
 		if !slices.Contains(s.holders[routes], d) {
 			s.holders[routes] = append(s.holders[routes], d)
 		}
@@ -263,7 +264,7 @@ func (s *Set) deployment(m proto.Message, b *eds.Bootstrap, file string) *Deploy
 	d := &Deployment{
 		File: file, Bootstrap: g.Bootstrap, set: s, hasServedListeners: s.links.HasServedListeners[g.Bootstrap],
 		clusters: map[string]*eds.Resource{}, reached: map[string]*eds.Resource{}, served: map[string]*eds.RouteConfig{},
-		tied: map[string][]*eds.Resource{},
+		tied: map[string][]*eds.Resource{}, isLastResort: map[string]bool{},
 	}
 	if g.Bootstrap != nil {
 		d.File = g.Bootstrap.File

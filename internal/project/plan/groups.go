@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -137,15 +138,23 @@ func (x *index) unitsOf(k kind) []unit {
 	return units
 }
 
-// tiedReceivers returns the bootstraps that are no nearer to some unit than another one is.
+// tiedReceivers returns the bootstraps that are no nearer to some unit than one with other static clusters is.
 func tiedReceivers(units []unit) map[*eds.Bootstrap]bool {
 	isTied := map[*eds.Bootstrap]bool{}
 	for _, u := range units {
+		differ := len(u.receivers) > 1 && len(grouping.Set(u.receivers, staticNames)) > 1
 		for _, proxy := range u.receivers {
-			isTied[proxy.bootstrap] = isTied[proxy.bootstrap] || len(u.receivers) > 1
+			isTied[proxy.bootstrap] = isTied[proxy.bootstrap] || differ
 		}
 	}
 	return isTied
+}
+
+// staticNames is equal for the proxies whose static clusters have the same names.
+func staticNames(proxy *item) string {
+	names := grouping.Map(proxy.bootstrap.Clusters, func(c *eds.Cluster) string { return c.Message.GetName() })
+	slices.Sort(names)
+	return strings.Join(names, "\x00")
 }
 
 // mayShareEnvironment is false for two items that are listed only in different environments.
