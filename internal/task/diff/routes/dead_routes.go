@@ -66,7 +66,25 @@ func (c *Comparer) ReviewDeadRoutes() error {
 		message := fmt.Sprintf("in %s, new requests go to cluster %s, which is not in the input", result.TheSubject, t.Cluster)
 		c.reviewTarget(t, result.ReasonUnknownCluster, message, "its name is right, and the proxies have it")
 	}
+
+	guessed := grouping.Where(slices.Concat(c.editedTargets, c.addedTargets), func(t newTarget) bool { return c.startsOnGuess(t) && !isReported(t) })
+	for _, group := range grouping.By(guessed, func(t newTarget) [2]any { return [2]any{t.proxies.New, t.Cluster} }) {
+		t := group[0]
+		message := fmt.Sprintf("in %s, new requests go to cluster %s, but that cluster or its hosts may belong to another environment",
+			result.TheSubject, t.Cluster)
+		c.reviewTarget(t, result.ReasonUnknownCluster, message, "these proxies get both, or declare the environments in .edsctl.yaml")
+	}
 	return nil
+}
+
+// startsOnGuess reports whether a proxy sends its first requests to a cluster or to hosts that it has only as a last resort.
+func (c *Comparer) startsOnGuess(t newTarget) bool {
+	if !t.proxies.New.ReachesAsLastResort(t.Cluster) || blackHole().MatchString(t.Cluster) {
+		return false
+	}
+
+	former := c.formerProxies(t)
+	return len(former) > 0 && !slices.ContainsFunc(former, func(was *side.Proxy) bool { return was.SendsTo(t.Cluster) })
 }
 
 // namesUnseenCluster reports whether the input has only some of a proxy's clusters, and nothing shows that this one exists.
@@ -89,10 +107,18 @@ func (c *Comparer) formerProxies(t newTarget) []*side.Proxy {
 		return nil
 	}
 
-	name := t.route.Flow.Chain().ListenerName()
+	now := t.route.Flow.Chain()
 	return grouping.Where(c.Old.AllProxies, func(was *side.Proxy) bool {
-		return slices.ContainsFunc(was.Chains(), func(chain *deployment.Chain) bool { return chain.ListenerName() == name })
+		return slices.ContainsFunc(was.Chains(), func(chain *deployment.Chain) bool { return areNamesakes(chain, now) })
 	})
+}
+
+// areNamesakes compares the names of two listeners, or those of the route configurations if the input has neither listener.
+func areNamesakes(a, b *deployment.Chain) bool {
+	if a.Listener == nil && b.Listener == nil {
+		return a.Config.GetName() == b.Config.GetName()
+	}
+	return a.ListenerName() == b.ListenerName()
 }
 
 // newLoss returns what a target loses, unless that is meant, uncertain, or reported for its cluster.
