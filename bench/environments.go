@@ -43,9 +43,7 @@ func environmentRows(ctx context.Context, o options, p programs) (rows []row, _ 
 			continue
 		}
 
-		changed := declaredProject(change.touched)
-		changed["README.md"] = "changed\n"
-		if err := errors.Join(os.RemoveAll(dir), commitTree(ctx, dir, declaredProject(0)), writeTree(dir, changed)); err != nil {
+		if err := errors.Join(os.RemoveAll(dir), commitTree(ctx, dir, declaredProject()), writeTree(dir, addedHosts(change.touched))); err != nil {
 			return nil, err
 		}
 		rows = append(rows, r)
@@ -53,8 +51,17 @@ func environmentRows(ctx context.Context, o options, p programs) (rows []row, _ 
 	return rows, nil
 }
 
-// declaredProject returns environments that share their clusters and routes. The first ones have one more host.
-func declaredProject(touched int) map[string]string {
+// addedHosts returns the files of a change to the README and to some environments.
+func addedHosts(environments int) map[string]string {
+	files := map[string]string{"README.md": "changed\n"}
+	for i := range environments {
+		maps.Copy(files, hostFiles(fmt.Sprintf("sites/site-%d", i), i, 1, environmentHosts+1))
+	}
+	return files
+}
+
+// declaredProject returns environments that share their clusters and routes.
+func declaredProject() map[string]string {
 	const cluster = "{" + configType + "cluster.v3.Cluster, name: service-#, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}"
 	const route = "{match: {prefix: /service-#/}, route: {cluster: service-#}}"
 
@@ -70,9 +77,6 @@ func declaredProject(touched int) map[string]string {
 		dir := fmt.Sprintf("sites/site-%d", i)
 		fmt.Fprintf(&settings, "  site-%d: {paths: [base, %s]}\n", i, dir)
 		maps.Copy(files, hostFiles(dir, i, environmentClusters, environmentHosts))
-		if i < touched {
-			maps.Copy(files, hostFiles(dir, i, 1, environmentHosts+1))
-		}
 	}
 	files[".edsctl.yaml"] = settings.String()
 	return files

@@ -46,7 +46,7 @@ func repositoryRows(ctx context.Context, o options, p programs) ([]row, error) {
 	}
 	return []row{
 		compare(repositoryValidateRow, 4, 5, "validate", "."),
-		compare(repositoryGateRow, 5, 7, "diff", "--base", "HEAD", "--gate", "harm"),
+		compare(repositoryGateRow, 5, 5.5, "diff", "--base", "HEAD", "--gate", "harm"),
 	}, nil
 }
 

@@ -213,15 +213,3 @@ func (w *Workspace) readOutline(name string) outline {
 
 // HasUnreadEnvironments reports whether a comparison has left out some that the change cannot affect.
 func (w *Workspace) HasUnreadEnvironments() bool { return len(w.declared.untouched.environments) > 0 }
-
-// UnreadAssignments loads the assignments of those environments.
-func (w *Workspace) UnreadAssignments(ctx context.Context) []Assignment {
-	if !w.HasUnreadEnvironments() {
-		return nil
-	}
-
-	reader := w.derive()
-	reader.config.Progress = withoutProgress
-	inv, _ := reader.newInventory(&part{files: reader.Load(ctx, w.declared.untouched.inputs)}) // a damaged file has no hosts
-	return inv.Assignments
-}

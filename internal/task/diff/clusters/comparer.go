@@ -15,9 +15,9 @@ import (
 type Comparer struct {
 	*match.Comparison
 
-	updates     []*update        // one for each of the comparison's
-	owners      match.HostOwners // on the old side
-	leavesPaths func() bool      // see readsOutsidePaths
+	updates     []*update            // one for each of the comparison's
+	owners      workspace.HostOwners // on the old side
+	leavesPaths func() bool          // see readsOutsidePaths
 }
 
 // New returns the steps for a comparison.
@@ -25,7 +25,7 @@ func New(c *match.Comparison) *Comparer {
 	updates := grouping.Map(c.Updates, func(u *match.Update) *update { return &update{Update: u} })
 	steps := &Comparer{Comparison: c, updates: updates, owners: c.Owners}
 	if steps.owners == nil {
-		steps.owners = match.OwnersAmong(func() []workspace.Assignment { return c.Old.Assignments })
+		steps.owners = workspace.OwnersAmong(func() []workspace.Assignment { return c.Old.Assignments })
 	}
 	steps.leavesPaths = sync.OnceValue(steps.readsOutsidePaths)
 	return steps

@@ -33,7 +33,7 @@ type division struct {
 	// hasPlain has the names of the plain files with configuration, and renames pairs the files of the whole sides.
 	hasPlain [2]func() map[string]bool
 	renames  func() match.FileTable
-	owners   match.HostOwners // among the old plain files
+	owners   workspace.HostOwners // among the old plain files
 
 	// The pairs record here what they have compared, so that the remaining files need not account for it.
 	compared   []*workspace.File
@@ -59,9 +59,10 @@ func divide(before, after side.Side, o match.Options) *division {
 		}
 		d.hasPlain[i] = sync.OnceValue(d.plain[i].ConfigurationNames)
 	}
-	d.owners = match.OwnersAmong(func() []workspace.Assignment {
-		return slices.Concat(d.plain[0].Assignments, before.Workspace.UnreadAssignments(context.Background()))
-	})
+
+	read := workspace.OwnersAmong(func() []workspace.Assignment { return d.plain[0].Assignments })
+	unread := after.Workspace.UnreadOwners(context.Background()) // those files are equal, and quicker to read from the disk
+	d.owners = func(address string) []string { return slices.Concat(read(address), unread(address)) }
 	return d
 }
 

@@ -38,7 +38,7 @@ type Options struct {
 	Departures []plan.Departure // the resources whose new place is unclear
 	Separated  []string         // the old files that were only inferred to belong to it, and that new settings deploy elsewhere
 	// Owners is set for plain files, and covers those of all scopes on the old side, because a host may come from another environment.
-	Owners HostOwners
+	Owners workspace.HostOwners
 	// FilesArePositions is set if each side is deployed together, so that it does not matter which file has a resource.
 	FilesArePositions bool
 	// Former has, for a scope that is new, the old versions of the files that it shares with others.
