@@ -30,7 +30,7 @@ func environmentRows(ctx context.Context, o options, p programs) (rows []row, _ 
 	}{
 		{"no configuration has", 0, 0.3, 0},
 		{"one has", 1, 0.6, 0},
-		{"all have", declaredEnvironments, 2.5, 3.6},
+		{"all have", declaredEnvironments, 2.5, 3.8},
 	} {
 		dir := filepath.Join(o.dir, fmt.Sprintf("environments-%d", change.touched))
 		r := row{
