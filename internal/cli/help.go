@@ -67,9 +67,19 @@ func helpTopics(root *cobra.Command) []*cobra.Command {
 		{Use: optionsTopic, Short: "Input, proxy, Istio, connection and security flags", Long: optionsHelp},
 		{Use: "exit-codes", Short: "What the exit codes mean", Long: exitCodesHelp()},
 		{Use: "selectors", Short: "How endpoints are selected", Long: selectorsHelp},
-		{Use: "assertions", Short: "Conditions for --assert and --until", Long: assertionsHelp()},
-		{Use: "environment", Short: "Variables and configuration files", Long: environmentHelp(root)},
+		lazyTopic("assertions", "Conditions for --assert and --until", assertionsHelp),
+		lazyTopic("environment", "Variables and configuration files", func() string { return environmentHelp(root) }),
 	}
+}
+
+// lazyTopic makes its text only when it is shown, because every run builds the command tree.
+func lazyTopic(name, short string, text func() string) *cobra.Command {
+	topic := &cobra.Command{Use: name, Short: short}
+	topic.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		cmd.Long = text()
+		printHelp(cmd, args)
+	})
+	return topic
 }
 
 func exitCodesHelp() string {
