@@ -43,7 +43,7 @@ func TestReadmeSettings(t *testing.T) {
 		t.Fatal("the README shows no settings")
 	}
 
-	shell := &exampleShell{t: t, dir: t.TempDir(), bin: edsctlOnPath(t)}
+	shell := &exampleShell{t: t, dir: t.TempDir()}
 	if err := os.CopyFS(shell.dir, os.DirFS("../../testdata/example/repository")); err != nil {
 		t.Fatal(err)
 	}
@@ -89,9 +89,9 @@ dynamic_resources:
 `
 
 // newRecipeShell returns a shell in a new directory, with the files and the server that a line of the README needs.
-func newRecipeShell(t *testing.T, bin, line string) *exampleShell {
+func newRecipeShell(t *testing.T, line string) *exampleShell {
 	t.Helper()
-	shell := &exampleShell{t: t, dir: t.TempDir(), bin: bin, servers: map[string]string{}}
+	shell := &exampleShell{t: t, dir: t.TempDir(), servers: map[string]string{}}
 	if err := os.CopyFS(filepath.Join(shell.dir, "deploy"), os.DirFS("../../testdata/example/shop")); err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +125,6 @@ func TestReadmeRecipes(t *testing.T) {
 		t.Fatalf("found only %d commands", len(lines))
 	}
 
-	bin := edsctlOnPath(t)
 	needsMore := []string{"--base", "--cacert", "ADMIN:PORT"} // a checkout, certificates or an Envoy
 	for _, line := range lines {
 		line, _, _ = strings.Cut(line, "  #")
@@ -136,7 +135,7 @@ func TestReadmeRecipes(t *testing.T) {
 				return
 			}
 
-			if out, err := runRecipe(t, bin, line); err != nil {
+			if out, err := runRecipe(t, line); err != nil {
 				t.Errorf("%s: %v\n%s", line, err, out)
 			}
 		})
@@ -144,9 +143,9 @@ func TestReadmeRecipes(t *testing.T) {
 }
 
 // runRecipe runs a line of the README. On Linux, HOST is 0.0.0.0, which reaches a local server but counts as another host.
-func runRecipe(t *testing.T, bin, line string) ([]byte, error) {
+func runRecipe(t *testing.T, line string) ([]byte, error) {
 	t.Helper()
-	shell := newRecipeShell(t, bin, line)
+	shell := newRecipeShell(t, line)
 	address := shell.withActualAddresses("127.0.0.1:18000")
 	if runtime.GOOS == "linux" {
 		address = strings.Replace(address, "127.0.0.1", "0.0.0.0", 1)
@@ -161,12 +160,11 @@ func TestRecipesForLoopbackFail(t *testing.T) {
 		t.Skip("only Linux has a local address that counts as remote")
 	}
 
-	bin := edsctlOnPath(t)
 	for line, advice := range map[string]string{
 		"edsctl fetch HOST:PORT checkout":                     "add --plaintext",
 		"edsctl diff eds.yaml HOST:PORT/checkout --plaintext": "xds://0.0.0.0:",
 	} {
-		if out, err := runRecipe(t, bin, line); err == nil || !strings.Contains(string(out), advice) {
+		if out, err := runRecipe(t, line); err == nil || !strings.Contains(string(out), advice) {
 			t.Errorf("%s: got %v, want a failure with %q:\n%s", line, err, advice, out)
 		}
 	}

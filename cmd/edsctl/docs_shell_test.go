@@ -13,8 +13,8 @@ import (
 
 // exampleShell runs the commands of one page.
 type exampleShell struct {
-	t        *testing.T
-	dir, bin string
+	t   *testing.T
+	dir string
 	// servers maps the address that the page shows to the real one. Pages run in parallel, so each server gets a free port.
 	servers map[string]string
 }
@@ -67,7 +67,7 @@ func (s *exampleShell) serve(line string) string {
 func (s *exampleShell) command(line string) *exec.Cmd {
 	cmd := exec.CommandContext(s.t.Context(), "sh", "-c", line)
 	cmd.Dir = s.dir
-	cmd.Env = []string{"PATH=" + s.bin + ":" + os.Getenv("PATH"), "HOME=" + s.dir, "TMPDIR=" + s.dir, longClusterWait}
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + s.dir, "TMPDIR=" + s.dir, longClusterWait}
 	return cmd
 }
 

@@ -20,7 +20,6 @@ import (
 // A line "..." stands for omitted lines, "<!-- setup: command -->" runs a command that the reader does not see, and
 // edsctl serve keeps running as if it had a terminal of its own.
 func TestDocsExamples(t *testing.T) {
-	bin := edsctlOnPath(t)
 	pages := []string{"../../README.md"}
 	err := filepath.WalkDir("../../docs", func(path string, d fs.DirEntry, err error) error {
 		if err == nil && filepath.Ext(path) == ".md" {
@@ -37,12 +36,13 @@ func TestDocsExamples(t *testing.T) {
 			if filepath.Base(page) == "istio.md" {
 				needCompanion(t)
 			}
-			runPage(t, page, bin)
+			runPage(t, page)
 		})
 	}
 }
 
 // edsctlOnPath makes a folder with this test binary under the name edsctl, with which it is edsctl (see TestMain).
+// Unlike the edsctl on PATH, it always runs in a process of its own.
 func edsctlOnPath(t *testing.T) string {
 	t.Helper()
 	self, err := os.Executable()
@@ -56,7 +56,7 @@ func edsctlOnPath(t *testing.T) string {
 	return dir
 }
 
-func runPage(t *testing.T, page, bin string) {
+func runPage(t *testing.T, page string) {
 	data, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -73,7 +73,7 @@ func runPage(t *testing.T, page, bin string) {
 	if err := os.WriteFile(filepath.Join(dir, ".edsctl.yaml"), []byte("exclude: [testdata]\n"), 0o600); err != nil { // as in a clone
 		t.Fatal(err)
 	}
-	shell := &exampleShell{t: t, dir: dir, bin: bin, servers: map[string]string{}}
+	shell := &exampleShell{t: t, dir: dir, servers: map[string]string{}}
 	got := rewritePage(string(data), func(name, text string) {
 		path := filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {

@@ -12,10 +12,17 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
-// workerName is the name under which the test binary serves the runs of pathWithWorkers.
+// workerName is the name under which the test binary serves the runs of workerClient.
 const workerName = "edsctl-worker"
+
+const workerClient = "../../internal/dev/testworker/client"
+
+// withWorkers starts the workers before the tests, and after testscript has put the test binary on PATH.
+type withWorkers struct{ tests *testing.M }
 
 // longClusterWait keeps a busy machine from being taken for a server without clusters or listeners.
 const longClusterWait = "EDSCTL_CLUSTER_WAIT=10s"
@@ -24,12 +31,12 @@ func TestMain(m *testing.M) {
 	if os.Args[0] == workerName {
 		workerMain()
 	}
-	testscript.Main(m, map[string]func(){"edsctl": func() { os.Exit(runWithFlagCheck()) }})
+	testscript.Main(withWorkers{m}, map[string]func(){"edsctl": func() { os.Exit(runWithFlagCheck()) }})
 }
 
 // TestScripts runs testdata/script/<command>_<behaviour>.txtar. UPDATE=1 rewrites what they compare with.
 func TestScripts(t *testing.T) {
-	path := pathWithWorkers(t)
+	testcache.DependOn(t, workerClient)
 	examples, err := filepath.Abs("../../testdata/example")
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +48,6 @@ func TestScripts(t *testing.T) {
 		RequireUniqueNames:  true,
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"status": status, "admin": admin, "loadenv": loadenv, "round": round, "webproxy": webproxy},
 		Setup: func(env *testscript.Env) error {
-			env.Setenv("PATH", path)
 			env.Setenv("XDG_CONFIG_HOME", env.WorkDir+"/.config")
 			env.Setenv("NO_COLOR", "")
 			env.Setenv("EXAMPLES", examples)

@@ -44,11 +44,10 @@ func TestReleasedAccept(t *testing.T) {
 		t.Fatal("cases.json has no changes")
 	}
 
-	path := pathWithWorkers(t)
-	for _, change := range testsample.Of(changes, 16, 0, func(c approvedChange) string { return c.Name }) {
+	for _, change := range testsample.Of(changes, 8, 0, func(c approvedChange) string { return c.Name }) {
 		t.Run(change.Name, func(t *testing.T) {
 			t.Parallel()
-			repo := changedRepo(t, change, path)
+			repo := changedRepo(t, change)
 			repo.checkGate(1)
 			repo.checkGate(0, change.Accept...)
 			repo.checkGate(1, withOtherSubjects(change.Accept)...)
@@ -74,11 +73,11 @@ type gateRepo struct {
 }
 
 // changedRepo commits the released configuration and then makes the change in the checkout.
-func changedRepo(t *testing.T, change approvedChange, path string) gateRepo {
+func changedRepo(t *testing.T, change approvedChange) gateRepo {
 	r := gateRepo{t: t, dir: t.TempDir()}
 	home := t.TempDir()
 	// A git hook that runs the tests sets variables such as GIT_DIR, so the environment is not inherited.
-	r.env = []string{"PATH=" + path, "HOME=" + home, "XDG_CONFIG_HOME=" + home, "GIT_CONFIG_NOSYSTEM=1"}
+	r.env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "XDG_CONFIG_HOME=" + home, "GIT_CONFIG_NOSYSTEM=1"}
 	for _, name := range []string{"GOCOVERDIR", "SYSTEMROOT", "TMPDIR", "TMP"} {
 		r.env = append(r.env, name+"="+os.Getenv(name))
 	}

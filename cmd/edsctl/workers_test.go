@@ -3,54 +3,67 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"testing"
+	"sync"
 
-	"github.com/edsctl/edsctl/internal/dev/testcache"
 	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/dev/testworker"
 )
 
-// pathWithWorkers returns a PATH whose edsctl reuses running processes. In a full run, each command gets a process of its own.
-func pathWithWorkers(t *testing.T) string {
-	t.Helper()
+// Run runs the tests with a PATH whose edsctl reuses running processes. In a full run, each command gets a process of its own.
+func (m withWorkers) Run() int {
 	if _, err := exec.LookPath("go"); err != nil || testsample.Full() { // .ci/test-unprivileged may have no access to go
-		return os.Getenv("PATH")
+		return m.tests.Run()
 	}
-	dir, err := os.MkdirTemp("", "workers") // the path of t.TempDir can be too long for a socket
+
+	dir, err := os.MkdirTemp("", "workers")
 	if err != nil {
-		t.Fatal(err)
+		log.Print(err)
+		return 1
 	}
-	t.Cleanup(func() {
-		if err := os.RemoveAll(dir); err != nil {
-			t.Error(err)
-		}
-	})
-	const client = "../../internal/dev/testworker/client"
-	testcache.DependOn(t, client)
-	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Join(dir, "edsctl"), client)
+	defer func() { _ = os.RemoveAll(dir) }() // no result depends on it
+
+	var workers sync.WaitGroup
+	defer workers.Wait()
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+
+	if err := startWorkers(ctx, dir, &workers); err != nil {
+		log.Print(err)
+		return 1
+	}
+	return m.tests.Run()
+}
+
+// startWorkers starts a worker for each core, and puts their client first on PATH.
+func startWorkers(ctx context.Context, dir string, workers *sync.WaitGroup) error {
+	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Join(dir, "edsctl"), workerClient)
 	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building the client: %v\n%s", err, out)
+		return fmt.Errorf("building the client: %w\n%s", err, out)
 	}
-	self, err := os.Executable()
-	if err = errors.Join(err, os.Symlink(edsctlOnPath(t), filepath.Join(dir, "real"))); err != nil {
-		t.Fatal(err)
+
+	program, err := exec.LookPath("edsctl")
+	if err = errors.Join(err, os.Symlink(filepath.Dir(program), filepath.Join(dir, "real"))); err != nil {
+		return err
 	}
+
 	for i := range runtime.GOMAXPROCS(0) {
-		worker := exec.CommandContext(t.Context(), self, filepath.Join(dir, fmt.Sprint(i, ".socket")))
+		worker := exec.CommandContext(ctx, program, filepath.Join(dir, fmt.Sprint(i, ".socket")))
 		worker.Args[0] = workerName
 		worker.Env = []string{} // each run brings its own
 		if err := worker.Start(); err != nil {
-			t.Fatal(err)
+			return err
 		}
-		t.Cleanup(func() { _ = worker.Wait() }) // the end of the test's context kills it
+		workers.Go(func() { _ = worker.Wait() }) // the end of the context kills it
 	}
-	return dir + string(os.PathListSeparator) + os.Getenv("PATH")
+	return os.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
 func workerMain() {

@@ -1,10 +1,5 @@
 package main
 
-import (
-	"os"
-	"testing"
-)
-
-func pathWithWorkers(*testing.T) string { return os.Getenv("PATH") }
+func (m withWorkers) Run() int { return m.tests.Run() }
 
 func workerMain() { panic("workers need Unix sockets") }

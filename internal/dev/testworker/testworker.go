@@ -7,12 +7,13 @@
 package testworker
 
 import (
-	"encoding/gob"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,12 +22,6 @@ import (
 
 // idleLimit ends a worker whose test has crashed without stopping it.
 const idleLimit = 2 * time.Minute
-
-// request must match the type of that name in the client, which imports only the standard library.
-type request struct {
-	Args, Env []string
-	Dir       string
-}
 
 // Serve calls run for each client that connects to the socket, with the process set up as the client's is. It returns only on an error.
 func Serve(socket string, run func() (exitCode int)) error {
@@ -102,19 +97,28 @@ func releaseStreams() error {
 	return errors.Join(unix.Dup2(null, 0), unix.Dup2(null, 1), unix.Dup2(null, 2), unix.Close(null))
 }
 
-// takeRequest replaces the arguments, the environment and the working directory with the client's.
+// takeRequest replaces the arguments, the environment and the working directory with the client's. A request has the directory, the
+// number of arguments, the arguments and the variables, with zero bytes between them.
 func takeRequest(conn *net.UnixConn) error {
-	var r request
-	if err := gob.NewDecoder(conn).Decode(&r); err != nil {
+	request, err := io.ReadAll(conn)
+	if err != nil {
 		return err
 	}
-	os.Args = r.Args
+	dir, rest, _ := strings.Cut(string(request), "\x00")
+	count, rest, _ := strings.Cut(rest, "\x00")
+	arguments, err := strconv.Atoi(count)
+	if err != nil {
+		return err
+	}
+
+	words := strings.Split(rest, "\x00")
+	os.Args = words[:arguments:arguments]
 	os.Clearenv()
-	for _, variable := range r.Env {
+	for _, variable := range words[arguments:] {
 		name, value, _ := strings.Cut(variable, "=")
 		if err := os.Setenv(name, value); err != nil {
 			return err
 		}
 	}
-	return os.Chdir(r.Dir)
+	return os.Chdir(dir)
 }

@@ -2,23 +2,20 @@
 
 // Command client stands in for edsctl in tests, and has a worker of package testworker do the run. It expects the workers' sockets
 // and the real program, under the name real/edsctl, in its own directory.
+//
+// It starts thousands of times, so it avoids package net, which would have it linked dynamically.
 package main
 
 import (
-	"encoding/gob"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"syscall"
 )
-
-type request struct {
-	Args, Env []string
-	Dir       string
-}
 
 func main() {
 	code, err := run()
@@ -51,13 +48,19 @@ func needsOwnProcess() bool {
 }
 
 // idleWorker returns a connection that a worker has accepted, or nil.
-func idleWorker(dir string) *net.UnixConn {
+func idleWorker(dir string) *os.File {
 	sockets, _ := filepath.Glob(filepath.Join(dir, "*.socket")) // without any, the real program runs
 	for _, socket := range sockets {
-		conn, err := net.DialUnix("unix", nil, &net.UnixAddr{Name: socket})
+		fd, err := syscall.Socket(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
 		if err != nil {
+			return nil
+		}
+		syscall.CloseOnExec(fd)
+		if err := syscall.Connect(fd, &syscall.SockaddrUnix{Name: socket}); err != nil {
 			continue
 		}
+
+		conn := os.NewFile(uintptr(fd), socket)
 		if _, err := readByte(conn); err == nil {
 			return conn
 		}
@@ -65,18 +68,25 @@ func idleWorker(dir string) *net.UnixConn {
 	return nil
 }
 
-// forward returns the exit code of the worker's run.
-func forward(conn *net.UnixConn) (int, error) {
+// forward sends the standard streams and the request that takeRequest of package testworker reads, and returns the exit code of the run.
+func forward(conn *os.File) (int, error) {
 	dir, err := os.Getwd()
 	if err != nil {
 		return 0, err
 	}
-	if _, _, err := conn.WriteMsgUnix([]byte{0}, syscall.UnixRights(0, 1, 2), nil); err != nil {
+	fd := int(conn.Fd())
+	if err := syscall.Sendmsg(fd, []byte{0}, syscall.UnixRights(0, 1, 2), nil, 0); err != nil {
 		return 0, err
 	}
-	if err := gob.NewEncoder(conn).Encode(request{Args: os.Args, Env: os.Environ(), Dir: dir}); err != nil {
+
+	request := slices.Concat([]string{dir, strconv.Itoa(len(os.Args))}, os.Args, os.Environ())
+	if _, err := conn.WriteString(strings.Join(request, "\x00")); err != nil {
 		return 0, err
 	}
+	if err := syscall.Shutdown(fd, syscall.SHUT_WR); err != nil {
+		return 0, err
+	}
+
 	code, err := readByte(conn)
 	if err != nil {
 		return 0, fmt.Errorf("the worker ended during the run: %w", err)
