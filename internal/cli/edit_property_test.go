@@ -249,7 +249,7 @@ func TestEditAndDiffPrintTheSameShares(t *testing.T) {
 		"replace": "192.0.2.99 192.0.2.98", "set": "192.0.2.1 weight=5 hostname=h",
 	}
 	compared := map[string]int{}
-	for seed := range 10 {
+	for seed := range testsample.Count(5, 10) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			p := drawProxy(t, seed)
 			if p.onlySubsets {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/dev/librarycase"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -16,7 +17,7 @@ import (
 // The end-to-end tests confirm these cases with the real clients.
 func TestEachLibraryGetsItsOwnAnswer(t *testing.T) {
 	t.Parallel()
-	for _, c := range librarycase.All() {
+	for _, c := range testsample.Of(librarycase.All(), 12, 0, func(c librarycase.Case) string { return c.Name }) {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
 			dir, sound := t.TempDir(), t.TempDir()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/dev/outagecases"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 func saveAll(t *testing.T, files map[string]string) (dir string) {
@@ -23,7 +24,7 @@ func saveAll(t *testing.T, files map[string]string) (dir string) {
 // The suite outages of conformance/gate confirms these cases with the real Envoy.
 func TestCommandsAgreeOnOutages(t *testing.T) {
 	t.Parallel()
-	for _, c := range outagecases.All() {
+	for _, c := range testsample.Of(outagecases.All(), 15, 0, func(c outagecases.Case) string { return c.Name }) {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
 			before, after, edited := saveAll(t, c.Old.Files), saveAll(t, c.New.Files), saveAll(t, c.Old.Files)

@@ -199,7 +199,7 @@ func TestClaimAgreesWithJSON(t *testing.T) {
 	t.Parallel()
 
 	seen := map[string]bool{}
-	for seed := range uint64(200) {
+	for seed := range uint64(testsample.Count(60, 200)) {
 		rnd := rand.New(rand.NewPCG(seed, 0))
 		flags := drawFlags(rnd, []string{
 			"", "", "--fail zone=ZONE-a", "--fail all", "--fail zone=ZONE-b --compare", "--unreachable zone=ZONE-a", "--failures zone",
@@ -220,7 +220,7 @@ func TestClaimAgreesWithJSON(t *testing.T) {
 			t.Errorf("seed %d: the ranking begins with %s, but the claim is %q", seed, r.Failures[0].Name, claim)
 		}
 	}
-	if len(seen) != 11 {
+	if len(seen) < testsample.Count(8, 11) || len(seen) > 11 {
 		t.Errorf("the runs cover only %v", seen)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/edscheck"
 )
@@ -236,7 +237,7 @@ func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 	ownWords := forcedDifference{reason: "a client says itself which clusters it lacks", sources: []string{"csds"}, lacks: "route-cluster-unknown"}
 	withheld := forcedDifference{reason: "one unrelated assignment is withheld", sources: []string{"partial"}, adds: "error resource-not-received in spare"}
 	for client, cases := range map[diag.Client][]agreementCase{diag.Envoy: envoyCases(), diag.GRPC: grpcCases()} {
-		for _, c := range cases {
+		for _, c := range testsample.Of(cases, 5, 0, func(c agreementCase) string { return c.name }) {
 			t.Run(client.String()+"/"+c.name, func(t *testing.T) {
 				t.Parallel()
 				files := answerOfCommands(t, client, c.resources.asFiles(t))

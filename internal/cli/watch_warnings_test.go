@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/dev/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/live/xds"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -49,8 +50,9 @@ func TestFetchWatchAndReplayNameTheSameRules(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	ruleAndName := func(file string) string { return filepath.Base(filepath.Dir(file)) + filepath.Base(file) }
 	compared, withFindings := 0, 0
-	for _, file := range files {
+	for _, file := range testsample.Of(files, 180, 0, ruleAndName) {
 		assignment := onlyAssignmentOf(t, file)
 		if assignment == nil {
 			continue
@@ -75,8 +77,9 @@ func TestFetchWatchAndReplayNameTheSameRules(t *testing.T) {
 			withFindings++
 		}
 	}
-	if compared < 197 || withFindings < 64 {
-		t.Errorf("compared %d assignments, of which %d have findings; want at least 197 and 64", compared, withFindings)
+	wantCompared, wantWithFindings := testsample.Count(30, 197), testsample.Count(10, 64)
+	if compared < wantCompared || withFindings < wantWithFindings {
+		t.Errorf("compared %d assignments, of which %d have findings; want at least %d and %d", compared, withFindings, wantCompared, wantWithFindings)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/internal/traffic/labelindex"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -123,7 +124,8 @@ func withoutCounts(t *testing.T, r *Result) string {
 
 func TestSubsetAloneEqualsSubsetInItsCluster(t *testing.T) {
 	t.Parallel()
-	const seeds, routes = 300, 6
+	const routes = 6
+	seeds := testsample.Count(60, 300)
 	separated := 0
 	for seed := range uint64(seeds) {
 		d := subsetDraw{rand.New(rand.NewPCG(seed, 0))}

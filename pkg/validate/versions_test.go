@@ -36,17 +36,18 @@ func compareVersions(t *testing.T, files []string, golden *strings.Builder) {
 	if err := yaml.Unmarshal(data, &recorded); err != nil {
 		t.Fatal(err)
 	}
+	var entries []vectorEntry
+	for _, name := range files {
+		if !isRealWorld(name) {
+			entries = append(entries, readVectors(t, name).Entries...)
+		}
+	}
+
 	for version := 36; version < 40; version++ {
 		sum := tally{}
 		t.Run(fmt.Sprintf("1.%d", version), func(t *testing.T) {
-			for _, name := range files {
-				if isRealWorld(name) {
-					continue
-				}
-				f := readVectors(t, name)
-				for i := range f.Entries {
-					compareOlder(t, &f.Entries[i], recorded.Entries, version, &sum)
-				}
+			for i := range entries {
+				compareOlder(t, &entries[i], recorded.Entries, version, &sum)
 			}
 			probes(t, recorded.Entries, version, &sum)
 		})

@@ -10,6 +10,7 @@ import (
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -58,7 +59,7 @@ func TestComparisonsAtTheLimit(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		for hosts := uint32(1); hosts <= 50; hosts++ {
+		for hosts := uint32(1); hosts <= 50; hosts += uint32(testsample.Count(7, 1)) {
 			r := simulateZones(t, nil, zoneOf("a", "192.0.2.1", l.part, hosts), zoneOf("b", "192.0.2.2", l.whole-l.part, 1+rnd.Uint32N(50)))
 			outcomes, err := new(Scope).Evaluate(assertions, r)
 			if err != nil {

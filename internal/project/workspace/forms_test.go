@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
+
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 type object = map[string]any
@@ -96,7 +98,7 @@ func TestEveryFormGivesTheSameShares(t *testing.T) {
 		}
 		return out
 	}
-	for seed := range uint64(40) {
+	for seed := range uint64(testsample.Count(10, 40)) {
 		forms := randomForms(t, rand.New(rand.NewPCG(seed, 0)))
 		want := shares(forms["bootstrap"])
 		for name, contents := range forms {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -148,7 +149,7 @@ func randomRepository(r *rand.Rand) fileSet {
 func TestFileHasTheFindingsOfItsProject(t *testing.T) {
 	isEmptySubset := func(f diag.Finding) bool { return f.Rule == "destination-without-hosts" && f.Severity == diag.Error }
 
-	const seeds = 100
+	seeds := testsample.Count(25, 100)
 	failed := 0
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -222,7 +223,7 @@ func TestRenamingAProjectChangesNoAnswer(t *testing.T) {
 		return slices.Compact(slices.Sorted(slices.Values(lines)))
 	}
 
-	const seeds = 40
+	seeds := testsample.Count(10, 40)
 	failed := 0
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/traffic/route"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -117,7 +118,7 @@ func findingsAndShares(t *testing.T, paths ...string) (lines []string) {
 
 func TestDirectoryGetsTheAnswerOfItsFiles(t *testing.T) {
 	var all []string
-	for seed := range uint64(40) {
+	for seed := range uint64(testsample.Count(16, 40)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			gitInit(t, ".")

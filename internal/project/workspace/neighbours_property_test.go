@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -101,7 +102,7 @@ func describeResult(v *Validation) string {
 
 func TestOtherFilesChangeNoResult(t *testing.T) {
 	rejected := 0
-	const seeds = 30
+	seeds := testsample.Count(8, 30)
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Chdir(t.TempDir())

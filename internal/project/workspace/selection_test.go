@@ -13,6 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/edsctl/edsctl/internal/dev/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/text/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -83,12 +84,13 @@ func configurationsIn(t *testing.T, root string) (dirs []string) {
 func TestNamedFileHasTheFindingsOfItsDirectory(t *testing.T) {
 	t.Parallel()
 	testdata := testcache.Copy(t, "../../../testdata") + "/"
-	dirs := slices.Concat(configurationsIn(t, testdata+"lint"), configurationsIn(t, testdata+"example"), []string{testdata + "cases"})
+	rules := testsample.Of(configurationsIn(t, testdata+"lint"), 50, 0, filepath.Base)
+	dirs := slices.Concat(rules, configurationsIn(t, testdata+"example"), []string{testdata + "cases"})
 	scripts, err := filepath.Glob(testdata + "script/*.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, script := range scripts {
+	for _, script := range testsample.Of(scripts, 50, 0, filepath.Base) {
 		archive, err := txtar.ParseFile(script)
 		if err != nil {
 			t.Fatal(err)
@@ -104,7 +106,7 @@ func TestNamedFileHasTheFindingsOfItsDirectory(t *testing.T) {
 	for _, dir := range dirs {
 		broken += compareAlone(t, dir)
 	}
-	if broken < 20 {
+	if broken < testsample.Count(5, 20) {
 		t.Errorf("only %d linked files have findings", broken)
 	}
 }

@@ -85,7 +85,7 @@ func contents(t *testing.T, tree input.Tree) files {
 
 func TestTheNewSideIsWhatGitMergeGives(t *testing.T) {
 	var total, withConflict int
-	for seed := range uint64(testsample.Count(6, 150)) {
+	for seed := range uint64(testsample.Count(3, 150)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			original := files{}

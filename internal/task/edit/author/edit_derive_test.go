@@ -7,6 +7,8 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 // TestDerivedChanges makes each kind of change in many layouts. Edit fails unless the text then holds exactly Want.
@@ -53,7 +55,7 @@ func TestDerivedChanges(t *testing.T) {
 		}),
 		func(cla *endpointv3.ClusterLoadAssignment) { cla.Endpoints = cla.Endpoints[1:] },
 	}
-	for _, original := range generated() {
+	for _, original := range testsample.Of(generated(), 30, 1, func(f text) string { return f.name }) {
 		for _, f := range append(variants(original), text{original.name, strings.TrimRight(original.data, "\n")}) {
 			data := f.data
 			for i, change := range changes {

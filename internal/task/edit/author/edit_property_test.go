@@ -193,7 +193,7 @@ func TestEditProperties(t *testing.T) {
 	t.Parallel()
 	made, refused, back := 0, map[string]int{}, 0
 	name := func(f text) string { return f.name }
-	for i, original := range append(testsample.Of(corpus(t), 100, 1, name), testsample.Of(generated(), 20, 1, name)...) {
+	for i, original := range append(testsample.Of(corpus(t), 50, 1, name), testsample.Of(generated(), 10, 1, name)...) {
 		all := variants(original)
 		for k, f := range all {
 			if k > 0 && k != 1+i%2 { // one of the variants of each file
@@ -237,7 +237,7 @@ func TestEditProperties(t *testing.T) {
 		}
 	}
 	t.Logf("%d edits, %d taken back, refused: %v", made, back, refused)
-	if made < 1000 || back < 500 {
+	if made < testsample.Count(500, 1000) || back < testsample.Count(250, 500) {
 		t.Errorf("only %d edits were made, and %d taken back", made, back)
 	}
 	inexact := 0

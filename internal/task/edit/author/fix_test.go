@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -63,7 +64,7 @@ func TestFix(t *testing.T) {
 func TestFixCorpus(t *testing.T) {
 	t.Parallel()
 	fixed := map[string]int{}
-	for _, original := range corpus(t) {
+	for _, original := range testsample.Of(corpus(t), 200, 2, func(f text) string { return f.name }) {
 		for _, f := range variants(original) {
 			once := fixText(f.fileName(), f.data)
 			if (len(once.Fixes) == 0) != (string(once.Data) == f.data) {
@@ -78,6 +79,9 @@ func TestFixCorpus(t *testing.T) {
 		}
 	}
 	t.Log(fixed)
+	if len(fixed) == 0 {
+		t.Error("nothing was fixed")
+	}
 }
 
 func TestFixManyOnOneLine(t *testing.T) {

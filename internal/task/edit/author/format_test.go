@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
 
 func formatText(name, src string) (string, error) {
@@ -109,7 +111,7 @@ endpoints:
 func TestFormatCorpus(t *testing.T) {
 	t.Parallel()
 	formatted, refused := 0, 0
-	for _, original := range corpus(t) {
+	for _, original := range testsample.Of(corpus(t), 200, 3, func(f text) string { return f.name }) {
 		for _, f := range variants(original) {
 			once, err := formatText(f.fileName(), f.data)
 			if err != nil {
@@ -130,7 +132,7 @@ func TestFormatCorpus(t *testing.T) {
 		}
 	}
 	t.Logf("%d texts formatted, %d refused", formatted, refused)
-	if formatted < 1000 || refused*10 > formatted {
+	if formatted < testsample.Count(250, 1000) || refused*10 > formatted {
 		t.Errorf("%d texts are refused, %d formatted", refused, formatted)
 	}
 }

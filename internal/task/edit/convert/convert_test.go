@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/dev/testshared"
 	"github.com/edsctl/edsctl/internal/text/textedit"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -58,7 +59,7 @@ func realFiles(t *testing.T) []string {
 func TestConvertThereAndBack(t *testing.T) {
 	t.Parallel()
 	done, returned := 0, 0
-	for _, name := range realFiles(t) {
+	for _, name := range testsample.Of(realFiles(t), 20, 0, filepath.Base) {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -109,7 +110,7 @@ func TestConvertThereAndBack(t *testing.T) {
 		}
 	}
 	t.Logf("%d conversions", done)
-	if done < 1000 || returned < 900 {
+	if done < testsample.Count(200, 1000) || returned < testsample.Count(180, 900) {
 		t.Errorf("only %d conversions, and %d back", done, returned)
 	}
 }
@@ -270,7 +271,7 @@ func someScalar(r *rand.Rand, fd protoreflect.FieldDescriptor) protoreflect.Valu
 func TestConvertGenerated(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(3, 4))
-	for range 300 {
+	for range testsample.Count(60, 300) {
 		for _, version := range envoyapi.APIVersions {
 			source := envoyapi.NewAssignment(version)
 			fillMessage(r, source.ProtoReflect(), 0)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/dev/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/why/diagnose"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -77,6 +78,7 @@ func TestEndpointsFromLEDS(t *testing.T) {
 func TestValidateReportsCertainFailures(t *testing.T) {
 	rules, err := filepath.Glob(testcache.Path(t, "../../../../testdata/lint/*"))
 	must(t, err)
+	rules = testsample.Of(rules, 65, 0, filepath.Base)
 
 	failures := 0
 	for _, rule := range rules {
@@ -84,8 +86,8 @@ func TestValidateReportsCertainFailures(t *testing.T) {
 	}
 
 	t.Logf("%d failures were compared for %d rules", failures, len(rules))
-	if failures < 30 {
-		t.Error("want at least 30")
+	if want := testsample.Count(7, 30); failures < want {
+		t.Errorf("want at least %d", want)
 	}
 }
 

@@ -2,6 +2,7 @@ package diagnose_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/dev/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/task/why/diagnose"
 )
 
@@ -53,7 +55,8 @@ func TestNarrowingKeepsTheAnswer(t *testing.T) {
 			"log":           {files: logBesideHealthyDump},
 		}
 
-		for inputName, input := range inputs {
+		for _, inputName := range testsample.Of(slices.Sorted(maps.Keys(inputs)), 2, 0, func(name string) string { return state + name }) {
+			input := inputs[inputName]
 			t.Run(state+"/"+inputName, func(t *testing.T) {
 				// Only counters show this fault, and what an idle proxy has counted earlier is a warning.
 				isPast := state == "refusing-host" && input.before != nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/task/why/diagnose"
 )
 
@@ -55,7 +56,7 @@ func TestAddingAPageRemovesNoCause(t *testing.T) {
 	names := []string{"stats.txt", "clusters.txt", "config_dump.json"}
 	const stats, hosts = 1, 2 // their bits in a subset of the names
 	seen := 0
-	for seed := range uint64(80) {
+	for seed := range uint64(testsample.Count(20, 80)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			all := randomProxy(rand.New(rand.NewPCG(seed, 0)))
 			reports := map[int]*diagnose.Report{}
@@ -88,7 +89,7 @@ func TestAddingAPageRemovesNoCause(t *testing.T) {
 			}
 		})
 	}
-	if seen < 500 {
+	if seen < testsample.Count(125, 500) {
 		t.Errorf("only %d causes were compared", seen)
 	}
 }
