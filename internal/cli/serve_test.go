@@ -1,10 +1,14 @@
 package cli
 
 import (
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
@@ -37,5 +41,41 @@ func TestServeNothing(t *testing.T) {
 		if stdout, stderr, code := runMain(t, args...); code != exit.Failure || stdout != "" || !strings.Contains(stderr, tt.want) {
 			t.Errorf("%q: exit code %d, want %d and %q:\n%s%s", tt.args, code, exit.Failure, tt.want, stdout, stderr)
 		}
+	}
+}
+
+// fullDisk calls its function for each write, which then fails.
+type fullDisk func()
+
+func (onWrite fullDisk) Write([]byte) (int, error) {
+	onWrite()
+	return 0, syscall.ENOSPC
+}
+
+// TestServeFullStandardOutput goes on without a log, and says so once.
+func TestServeFullStandardOutput(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+
+	dir := t.TempDir()
+	file := saveIn(t, dir, "eds.yaml", "cluster_name: a\n")
+	writes := 0
+	stdout := fullDisk(func() {
+		if writes++; writes == 1 {
+			saveIn(t, dir, "eds.yaml", "cluster_name: b\n") // for a second event
+		} else {
+			cancel()
+		}
+	})
+
+	var stderr strings.Builder
+	root := NewRoot(new(testEnv(stdout, &stderr, nil)))
+	root.SetArgs([]string{"serve", file, "--listen", "127.0.0.1:0", "-o", "ndjson"})
+	if err := root.ExecuteContext(ctx); !errors.Is(err, syscall.ENOSPC) || writes < 2 {
+		t.Errorf("ends with %v after %d writes", err, writes)
+	}
+	if want := "note: cannot write the event log, but still serving: no space left on device\n"; stderr.String() != want {
+		t.Errorf("says %q, want %q", stderr.String(), want)
 	}
 }

@@ -1,23 +1,25 @@
-package controlplane
+package lint_test
 
 import (
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/base/controlplane"
 )
 
-// FuzzNames checks that the commands made from a name are safe to paste into a shell.
-func FuzzNames(f *testing.F) {
+// FuzzObjectNames checks that the commands made from a name are safe to paste into a shell.
+func FuzzObjectNames(f *testing.F) {
 	for _, name := range []string{"httproute/shop/web/rule/0", "tcproute/a/b/rule/-1/backend/2", "httproute/shop/a;b/rule/0", "shop/web/http", "shop/a b"} {
 		f.Add(name)
 	}
 	f.Fuzz(func(t *testing.T, name string) {
-		check := func(o Object, ok bool) {
+		check := func(o controlplane.Object, ok bool) {
 			if command := o.Describe(); ok && (len(strings.Fields(command)) != 6 || strings.ContainsAny(command, ";|&$`'\"<>()")) {
 				t.Errorf("%q gives the command %q", name, command)
 			}
 		}
-		check(ContourService(name))
-		ref, ok := ParseRuleCluster(name)
+		check(controlplane.ContourService(name))
+		ref, ok := controlplane.ParseRuleCluster(name)
 		check(ref.Route, ok)
 	})
 }

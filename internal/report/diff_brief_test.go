@@ -1,4 +1,4 @@
-package diffview
+package report_test
 
 import (
 	"html"
@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/report/layout"
+	"github.com/edsctl/edsctl/internal/task/diff/diffview"
 	"github.com/edsctl/edsctl/internal/task/diff/gate"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 )
 
 // diffWithEverySection has a harmful edit, one to review in two clusters, an approved one and a harmless one.
-func diffWithEverySection() *Diff {
+func diffWithEverySection() *diffview.Diff {
 	v := &gate.Verdict{Level: result.Fail}
 	for i, name := range []string{"web", "api", "cart", "auth", "logs"} {
 		v.Subjects = append(v.Subjects, gate.Subject{Label: name, Edit: i, Result: &diff.Result{Name: name}})
@@ -33,7 +34,7 @@ func diffWithEverySection() *Diff {
 	}
 	v.Reasons = []result.Reason{harm, review(1), review(2)}
 	v.Accepted = []result.Reason{review(3)}
-	return &Diff{Gate: v}
+	return &diffview.Diff{Gate: v}
 }
 
 func TestFormatsOfTheGateAgree(t *testing.T) {

@@ -1,4 +1,4 @@
-package deployment_test
+package plan_test
 
 import (
 	"strings"

@@ -1,8 +1,9 @@
-package outage
+package hostload_test
 
 import (
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/traffic/outage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -26,7 +27,7 @@ func TestCompareFailures(t *testing.T) {
 		"panic is disabled": {hosts{{Share: 1, Health: "UNHEALTHY"}}, hosts{{Health: "UNHEALTHY"}}, true},
 		"recovery":          {hosts{{Share: .5}}, hosts{{Share: 1}}, false},
 	} {
-		if got := CompareFailures(result(c.before), result(c.after)); got.Rise() != c.want {
+		if got := outage.CompareFailures(result(c.before), result(c.after)); got.Rise() != c.want {
 			t.Errorf("%s: got %+v, want a rise: %v", name, got, c.want)
 		}
 	}

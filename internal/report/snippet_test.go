@@ -1,9 +1,11 @@
-package findings
+package report_test
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/report/findings"
+	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -36,9 +38,15 @@ func TestMarkedLine(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			text, marks := markedLine(lineRunes(tt.line), tt.span, snippetWidth)
-			if text != tt.text || marks != tt.marks {
-				t.Errorf("got\n%s\n%s\nwant\n%s\n%s", text, marks, tt.text, tt.marks)
+			var out strings.Builder
+			line := func(string, int) (string, bool) { return tt.line, true }
+			if err := findings.Findings(&out, []diag.Finding{{File: "a.yaml", Span: tt.span}}, line, layout.Options{}); err != nil {
+				t.Fatal(err)
+			}
+
+			_, got, _ := strings.Cut(out.String(), "\n")
+			if want := "  1 | " + tt.text + "\n    | " + tt.marks + "\n"; got != want {
+				t.Errorf("got\n%swant\n%s", got, want)
 			}
 		})
 	}

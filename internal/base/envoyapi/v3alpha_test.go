@@ -1,4 +1,4 @@
-package api_test
+package envoyapi_test
 
 import (
 	"fmt"

@@ -1,11 +1,16 @@
-package whatif
+package cli_test
 
 import (
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/whatif"
 )
 
 func TestAFlagTakesOnePair(t *testing.T) {
+	t.Parallel()
 	for value, isRefused := range map[string]bool{
 		`a,stage=b`:            true,
 		`a,_x=b`:               true,
@@ -20,12 +25,17 @@ func TestAFlagTakesOnePair(t *testing.T) {
 		`["a,stage=b"]`:        false,
 		`{"k":"a,stage=b"}`:    false,
 	} {
-		pair, err := parseKeyValue("version=" + value)
+		var caller whatif.CallerFlags
+		cmd := &cobra.Command{}
+		caller.Bind(cmd)
+
+		err := cmd.Flags().Set("runtime", "version="+value)
+		pairs := caller.Runtime
 		switch {
 		case isRefused && (err == nil || !strings.Contains(err.Error(), "repeat the flag")):
 			t.Errorf("%s: got the error %v, want the advice to repeat the flag", value, err)
-		case !isRefused && pair != keyValue{"version", value}:
-			t.Errorf("%s: got %v and the error %v", value, pair, err)
+		case !isRefused && (len(pairs) != 1 || pairs[0].Key != "version" || pairs[0].Value != value):
+			t.Errorf("%s: got %v and the error %v", value, pairs, err)
 		}
 	}
 }

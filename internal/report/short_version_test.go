@@ -1,4 +1,4 @@
-package eventview
+package report_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package custombuild
+package lint_test
 
 import (
 	"testing"
@@ -8,32 +8,33 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/custombuild"
 )
 
 func nodeWith(key, value string) *corev3.Node {
 	return &corev3.Node{Metadata: &structpb.Struct{Fields: map[string]*structpb.Value{key: structpb.NewStringValue(value)}}}
 }
 
-func TestHas(t *testing.T) {
+func TestCustomBuildHas(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
-		build Build
+		build custombuild.Build
 		name  string
 		want  bool
 	}{
-		{Build{}, "stats.PluginConfig", false},
-		{Build{Running: true}, "example.Stamp", true},
-		{Build{Node: &corev3.Node{Id: "router~192.0.2.1~gw.edge~edge.svc"}}, "stats.PluginConfig", true},
-		{Build{Node: nodeWith("ISTIO_VERSION", "1.31")}, "io.istio.http.peer_metadata.Config", true},
-		{Build{Node: nodeWith("ISTIO_VERSION", "1.31")}, "cilium.L7Policy", false},
-		{Build{Node: nodeWith("ISTIO_VERSION", "1.31")}, "example.Stamp", false},
-		{Build{Node: &corev3.Node{Id: "host~127.0.0.1~no-id~localdomain"}}, "cilium.L7Policy", true},
-		{Build{Node: nodeWith("role", "gloo-system~gateway-proxy")}, "envoy.api.v2.filter.http.RouteTransformations", true},
-		{Build{Node: &corev3.Node{Id: "ESPv2"}}, "espv2.api.envoy.v12.http.service_control.FilterConfig", true},
-		{Build{Node: &corev3.Node{Extensions: []*corev3.Extension{{TypeUrls: []string{"example.Stamp"}}}}}, "example.Stamp", true},
-		{Build{Listed: []string{"type.googleapis.com/example.Stamp"}}, "example.Stamp", true},
-		{Build{Listed: []string{"example.Stamp"}}, "example.Stamps", false},
-		{Build{Listed: []string{"example.*"}}, "example.v1.Stamp", true},
+		{custombuild.Build{}, "stats.PluginConfig", false},
+		{custombuild.Build{Running: true}, "example.Stamp", true},
+		{custombuild.Build{Node: &corev3.Node{Id: "router~192.0.2.1~gw.edge~edge.svc"}}, "stats.PluginConfig", true},
+		{custombuild.Build{Node: nodeWith("ISTIO_VERSION", "1.31")}, "io.istio.http.peer_metadata.Config", true},
+		{custombuild.Build{Node: nodeWith("ISTIO_VERSION", "1.31")}, "cilium.L7Policy", false},
+		{custombuild.Build{Node: nodeWith("ISTIO_VERSION", "1.31")}, "example.Stamp", false},
+		{custombuild.Build{Node: &corev3.Node{Id: "host~127.0.0.1~no-id~localdomain"}}, "cilium.L7Policy", true},
+		{custombuild.Build{Node: nodeWith("role", "gloo-system~gateway-proxy")}, "envoy.api.v2.filter.http.RouteTransformations", true},
+		{custombuild.Build{Node: &corev3.Node{Id: "ESPv2"}}, "espv2.api.envoy.v12.http.service_control.FilterConfig", true},
+		{custombuild.Build{Node: &corev3.Node{Extensions: []*corev3.Extension{{TypeUrls: []string{"example.Stamp"}}}}}, "example.Stamp", true},
+		{custombuild.Build{Listed: []string{"type.googleapis.com/example.Stamp"}}, "example.Stamp", true},
+		{custombuild.Build{Listed: []string{"example.Stamp"}}, "example.Stamps", false},
+		{custombuild.Build{Listed: []string{"example.*"}}, "example.v1.Stamp", true},
 	} {
 		if got := tt.build.Has(tt.name); got != tt.want {
 			t.Errorf("%+v has %s: got %t", tt.build, tt.name, got)
@@ -44,7 +45,7 @@ func TestHas(t *testing.T) {
 func TestFromIstiod(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]bool{"outbound|80||cart.shop.svc.cluster.local": true, "InboundPassthroughCluster": true, "outbound": false} {
-		if got := (Build{}).FromIstiod(&endpointv3.ClusterLoadAssignment{ClusterName: name}); got != want {
+		if got := (custombuild.Build{}).FromIstiod(&endpointv3.ClusterLoadAssignment{ClusterName: name}); got != want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

@@ -1,13 +1,15 @@
-package hostfield
+package hostlist_test
 
 import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/text/hostfield"
 )
 
 func TestParseSettings(t *testing.T) {
-	labels := ShortLabels{{"stage": true, "weight": true, "zone": true}}
+	labels := hostfield.ShortLabels{{"stage": true, "weight": true, "zone": true}}
 	for text, want := range map[string][]string{
 		"metadata.a.b=next,weight=2":               {"metadata.a.b next", "weight 2"},
 		"weight=2,stage=a,b":                       {"weight 2", "metadata.envoy.lb.stage a,b"},
@@ -29,7 +31,7 @@ func TestParseSettings(t *testing.T) {
 		"zone=a":                                   nil,
 		`stage:="x,weight=2`:                       nil,
 	} {
-		settings, err := labels.ParseSettings(text, Host)
+		settings, err := labels.ParseSettings(text, hostfield.Host)
 		var got []string
 		for _, s := range settings {
 			got = append(got, s.Name+" "+s.Text)
@@ -41,7 +43,7 @@ func TestParseSettings(t *testing.T) {
 }
 
 func TestUsualLabelStaysInFreeText(t *testing.T) {
-	labels := ShortLabels{{"stage": true, "team": true}}
+	labels := hostfield.ShortLabels{{"stage": true, "team": true}}
 	for text, want := range map[string][]string{
 		"metadata.app.tags=a,version=3":      {"a,version=3"},
 		"metadata.app.tags=none,canary=true": {"none,canary=true"},
@@ -51,7 +53,7 @@ func TestUsualLabelStaysInFreeText(t *testing.T) {
 		"weight=2,version=3":                 {"2", "3"},
 		"version=3,canary=true":              {"3", "true"},
 	} {
-		settings, err := labels.ParseSettings(text, Host)
+		settings, err := labels.ParseSettings(text, hostfield.Host)
 		var got []string
 		for _, s := range settings {
 			got = append(got, s.Text)
@@ -69,7 +71,7 @@ func FuzzSplit(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		withoutSpaces := strings.NewReplacer(" ", "").Replace
-		if parts := SplitAll(text); withoutSpaces(strings.Join(parts, ",")) != withoutSpaces(text) {
+		if parts := hostfield.SplitAll(text); withoutSpaces(strings.Join(parts, ",")) != withoutSpaces(text) {
 			t.Errorf("%q becomes %q", text, parts)
 		}
 	})

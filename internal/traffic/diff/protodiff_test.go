@@ -1,4 +1,4 @@
-package protodiff
+package diff_test
 
 import (
 	"fmt"
@@ -7,9 +7,11 @@ import (
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	"google.golang.org/protobuf/encoding/protojson"
+
+	"github.com/edsctl/edsctl/internal/model/protodiff"
 )
 
-func TestCompare(t *testing.T) {
+func TestCompareMessages(t *testing.T) {
 	t.Parallel()
 	const types = `"@type": "type.googleapis.com/envoy.extensions.`
 	tcp := func(fields string) string {
@@ -59,7 +61,7 @@ func TestCompare(t *testing.T) {
 			}
 		}
 		var got []string
-		for _, d := range Compare(&before, &after) {
+		for _, d := range protodiff.Compare(&before, &after) {
 			got = append(got, fmt.Sprintf("%s: %s > %s", d.NewPath, d.Old, d.New))
 		}
 		if strings.Join(got, "; ") != c.want {

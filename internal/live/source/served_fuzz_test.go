@@ -1,4 +1,4 @@
-package served_test
+package source_test
 
 import (
 	"testing"
@@ -13,7 +13,7 @@ import (
 )
 
 // A resource that cannot be decoded must be an error, whatever the others hold.
-func FuzzFile(f *testing.F) {
+func FuzzServedFile(f *testing.F) {
 	valid, corrupt := []byte("\x0a\x01a"), []byte{0xff}
 	f.Add(valid, valid, valid)
 	f.Add(corrupt, valid, valid)

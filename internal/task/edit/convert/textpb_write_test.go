@@ -1,18 +1,20 @@
-package textpb
+package convert_test
 
 import (
 	"testing"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/internal/text/textpb"
 )
 
-func TestWriter(t *testing.T) {
+func TestTextWriter(t *testing.T) {
 	node := &corev3.Node{Id: "é'\t", Locality: &corev3.Locality{Zone: "a"}}
 	for asEnvoy, want := range map[bool]string{
 		false: `id: "é'\011"` + "\nlocality {\n  zone: \"a\"\n}\n",
 		true:  `id: "\303\251\'\t"` + "\nlocality {\n  zone: \"a\"\n}\n",
 	} {
-		w := Writer{AsEnvoy: asEnvoy}
+		w := textpb.Writer{AsEnvoy: asEnvoy}
 		w.Message(node.ProtoReflect())
 		if got := string(w.Bytes()); got != want {
 			t.Errorf("as Envoy %t: got %q, want %q", asEnvoy, got, want)
@@ -20,11 +22,11 @@ func TestWriter(t *testing.T) {
 	}
 }
 
-func TestWriterOrder(t *testing.T) {
+func TestTextWriterOrder(t *testing.T) {
 	source := &corev3.ApiConfigSource{TransportApiVersion: 7, ClusterNames: []string{"a", "b"}}
 	const version, names = "transport_api_version: 7\n", "cluster_names: \"a\"\ncluster_names: \"b\"\n"
 	for asEnvoy, want := range map[bool]string{false: version + names, true: names + version} {
-		w := Writer{AsEnvoy: asEnvoy}
+		w := textpb.Writer{AsEnvoy: asEnvoy}
 		w.Message(source.ProtoReflect())
 		if got := string(w.Bytes()); got != want {
 			t.Errorf("as Envoy %t: got %q, want %q", asEnvoy, got, want)
