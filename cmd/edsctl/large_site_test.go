@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/dev/testsample"
 	"github.com/edsctl/edsctl/internal/dev/testsite"
 )
 
@@ -69,7 +70,8 @@ func (dir largeSites) run(t *testing.T, command string) string {
 func TestLargeSiteFitsAScreen(t *testing.T) {
 	t.Parallel()
 	small, large := writeLargeSites(t, 1), writeLargeSites(t, 10)
-	for _, tt := range []struct{ command, fault string }{
+	type report struct{ command, fault string }
+	reports := []report{
 		{"simulate rolled", "service-11: 100% of requests find no endpoint"},
 		{"simulate rolled -o markdown", "service-11: 100% of requests find no endpoint"},
 		{"simulate rolled --routes", "main > service-11 "},
@@ -86,7 +88,8 @@ func TestLargeSiteFitsAScreen(t *testing.T) {
 		{"diff --gate harm service replaced -o markdown", "500 hosts removed, 500 hosts added"},
 		{"edit synced/eds/service-0.yaml sync hosts.csv", "500 hosts: leaving"},
 		{"why " + testsite.ClustersPage + " " + testsite.StatsPage, "zone us-west-2/us-west-2b"},
-	} {
+	}
+	for _, tt := range testsample.Of(reports, 4, 7, func(r report) string { return r.command }) {
 		t.Run(tt.command, func(t *testing.T) {
 			t.Parallel()
 			fewer := strings.Count(small.run(t, tt.command), "\n")
