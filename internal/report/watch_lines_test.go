@@ -57,8 +57,7 @@ func TestWatchGivesEachChangeALine(t *testing.T) {
               +192.0.2.3:80
               -192.0.2.1:80
 `
-	var got strings.Builder
-	if err := eventview.Watch(&got, "table", &eventview.WatchLine{Event: "update", Name: "web", Version: "2", Change: change}, layout.Options{}); err != nil || got.String() != want {
-		t.Errorf("got %q, %v; want %q", got.String(), err, want)
+	if got := watchText(t, "table", &eventview.WatchLine{Event: "update", Name: "web", Version: "2", Change: change}); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -44,7 +44,8 @@ func FuzzParseSetting(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for owner, m := range map[hostfield.Owner]hostfield.Message{hostfield.Host: &endpointv3.LbEndpoint{}, hostfield.Group: &endpointv3.LocalityLbEndpoints{}} {
+		empty := map[hostfield.Owner]hostfield.Message{hostfield.Host: &endpointv3.LbEndpoint{}, hostfield.Group: &endpointv3.LocalityLbEndpoints{}}
+		for owner, m := range empty {
 			s, err := hostfield.ParseSetting(text, owner)
 			if err != nil {
 				continue

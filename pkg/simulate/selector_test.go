@@ -1,4 +1,4 @@
-package selector
+package simulate_test
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/encoding/protojson"
+
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 func assignment(t *testing.T) *endpointv3.ClusterLoadAssignment {
@@ -62,7 +64,7 @@ func TestSelect(t *testing.T) {
 	}
 	cla := assignment(t)
 	for _, tt := range tests {
-		s, err := Parse(tt.text)
+		s, err := selector.Parse(tt.text)
 		if err != nil {
 			t.Errorf("%s: %v", tt.text, err)
 			continue
@@ -94,7 +96,7 @@ func TestSelectNothing(t *testing.T) {
 		"metadata.envoy.lb.flavour=mint": "no endpoint has metadata.envoy.lb.flavour set",
 		"zone=a,priority=1":              "each term matches some endpoints, but no endpoint matches all of them",
 	} {
-		s, err := Parse(text)
+		s, err := selector.Parse(text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -102,7 +104,7 @@ func TestSelectNothing(t *testing.T) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}
-	all, err := Parse("all")
+	all, err := selector.Parse("all")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,18 +116,19 @@ func TestSelectNothing(t *testing.T) {
 func TestExclusionAppliesToEachClusterOfAView(t *testing.T) {
 	with := assignment(t)
 	without := &endpointv3.ClusterLoadAssignment{Endpoints: with.GetEndpoints()[1:]}
-	view := InCluster(with, "with")
-	view.Endpoints = append(view.Endpoints, InCluster(without, "without").GetEndpoints()...)
-	s, err := Parse("zone!=a")
+	view := selector.InCluster(with, "with")
+	view.Endpoints = append(view.Endpoints, selector.InCluster(without, "without").GetEndpoints()...)
+	s, err := selector.Parse("zone!=a")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if refs, err := s.Select(view); err != nil || !slices.Equal(refs, []Ref{{1, 0}, {1, 1}, {1, 2}}) {
+	want := []selector.Ref{{Group: 1, Index: 0}, {Group: 1, Index: 1}, {Group: 1, Index: 2}}
+	if refs, err := s.Select(view); err != nil || !slices.Equal(refs, want) {
 		t.Errorf("got %v, %v; want only the second group", refs, err)
 	}
 }
 
-func TestParseErrors(t *testing.T) {
+func TestSelectorErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                   `"" is not KEY=VALUE or "all"`,
 		"zone":               `"zone" is not KEY=VALUE`,
@@ -142,21 +145,21 @@ func TestParseErrors(t *testing.T) {
 		"a/b,a/c,v=1,v=2":    "only one list",
 		"all=yes":            `"all" takes no value`,
 	} {
-		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := selector.Parse(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}
 }
 
-func FuzzParse(f *testing.F) {
+func FuzzSelector(f *testing.F) {
 	for _, text := range []string{"all", "zone=a,health=HEALTHY", `hostname="a,b"`, "address=10.0.0.0/8", "metadata.a.b=c", "eu/a", "zone=a,zone=b", "::/0,::1,[::1]:80,::2", "[::1]:80", "=", ",", `"`} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := Parse(text)
+		s, err := selector.Parse(text)
 		if err != nil {
 			return
 		}
-		_, _ = SelectEach(s, &endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{{LbEndpoints: []*endpointv3.LbEndpoint{{}}}}})
+		_, _ = selector.SelectEach(s, &endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{{LbEndpoints: []*endpointv3.LbEndpoint{{}}}}})
 	})
 }

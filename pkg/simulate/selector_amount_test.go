@@ -1,8 +1,10 @@
-package selector
+package simulate_test
 
 import (
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 func TestOnlyFailTakesAnAmount(t *testing.T) {
@@ -11,11 +13,11 @@ func TestOnlyFailTakesAnAmount(t *testing.T) {
 		"all=50%": true, "priority=0=2": true,
 		"load=50%": false, "version=3": false, "zone=7": false, "8080": false, "priority=50%": false,
 	} {
-		s, err := Parse(text)
+		s, err := selector.Parse(text)
 		if err == nil {
 			_, err = s.Select(assignment(t))
 		}
-		if err == nil || strings.Contains(err.Error(), amountAdvice) != want {
+		if err == nil || strings.Contains(err.Error(), "only --fail takes an amount; list the addresses of the hosts") != want {
 			t.Errorf("%s: got %v, want the advice: %v", text, err, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package selector_test
+package simulate_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package selector
+package simulate_test
 
 import (
 	"fmt"
@@ -9,18 +9,19 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-func mustParse(t *testing.T, text string) Selector {
+func mustParse(t *testing.T, text string) selector.Selector {
 	t.Helper()
-	s, err := Parse(text)
+	s, err := selector.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-func places(refs []Ref) string {
+func places(refs []selector.Ref) string {
 	var texts []string
 	for _, r := range refs {
 		texts = append(texts, fmt.Sprintf("%d.%d", r.Group, r.Index))
@@ -28,7 +29,7 @@ func places(refs []Ref) string {
 	return strings.Join(texts, " ")
 }
 
-func TestLists(t *testing.T) {
+func TestSelectorLists(t *testing.T) {
 	cla := assignment(t)
 	for _, tt := range []struct{ text, want, unmatched string }{
 		{"10.0.0.1,db.example", "0.0 1.2", ""},
@@ -53,10 +54,10 @@ func TestLists(t *testing.T) {
 		{"us/b,db", "", "us/b,db"},
 		{"address!=10.0.0.1,address!=db.example", "0.1 1.0 1.1", ""},
 	} {
-		refs, misses := SelectEach(mustParse(t, tt.text), cla)
+		refs, misses := selector.SelectEach(mustParse(t, tt.text), cla)
 		var unmatched []string
 		for _, err := range misses {
-			unmatched = append(unmatched, Unmatched(err))
+			unmatched = append(unmatched, selector.Unmatched(err))
 		}
 		if places(refs) != tt.want || strings.Join(unmatched, " ") != tt.unmatched {
 			t.Errorf("%s picks %q and misses %q, want %q and %q", tt.text, places(refs), unmatched, tt.want, tt.unmatched)
@@ -79,7 +80,7 @@ func TestComplement(t *testing.T) {
 		`eu/a,hostname="a,b"`:       {"locality!=eu/a", `hostname!="a,b"`},
 		"cluster=a,zone=b":          nil,
 	} {
-		if got := Complement(mustParse(t, text)); !slices.Equal(got, want) {
+		if got := selector.Complement(mustParse(t, text)); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
@@ -88,12 +89,12 @@ func TestComplement(t *testing.T) {
 func TestClusterNameWinsOverAssignmentName(t *testing.T) {
 	r := &eds.Resource{Name: "web", Assignment: assignment(t)}
 	s := mustParse(t, "cluster=web,10.0.0.1")
-	view := View(r, "canary")
+	view := selector.View(r, "canary")
 	if refs, err := s.Select(view); places(refs) != "0.0" {
 		t.Errorf("alone: got %v, %v", refs, err)
 	}
 
-	view.Endpoints = append(view.Endpoints, View(r, "web").GetEndpoints()...)
+	view.Endpoints = append(view.Endpoints, selector.View(r, "web").GetEndpoints()...)
 	if refs, err := s.Select(view); places(refs) != "2.0" {
 		t.Errorf("beside the cluster web: got %v, %v", refs, err)
 	}
@@ -112,13 +113,13 @@ func TestSecretValuesAreNotListed(t *testing.T) {
 	cla.GetEndpoints()[0].GetLbEndpoints()[0].GetMetadata().FilterMetadata["api_keys"] = labels
 
 	for prefix, want := range map[string]string{"bypass=": "[bypass=cache]", "author=": "[author=ann]"} {
-		if got := fmt.Sprint(Complete(prefix, cla)); got != want {
+		if got := fmt.Sprint(selector.Complete(prefix, cla)); got != want {
 			t.Errorf("%s completes to %s, want %s", prefix, got, want)
 		}
 	}
 	for _, prefix := range []string{"DB_PASS=", "metadata.api_keys.author=", "api_token=", "api_token!=", "api_keys.gold=", "metadata.envoy.lb.url="} {
 		_, err := mustParse(t, prefix+"x").Select(cla)
-		if shown := fmt.Sprint(err, Complete(prefix, cla)); strings.Contains(shown, "hunter2x") || !strings.Contains(shown, "[redacted]") {
+		if shown := fmt.Sprint(err, selector.Complete(prefix, cla)); strings.Contains(shown, "hunter2x") || !strings.Contains(shown, "[redacted]") {
 			t.Errorf("%s shows %s", prefix, shown)
 		}
 	}
