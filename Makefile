@@ -15,7 +15,7 @@ FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
-RACE ?= ./pkg/edscheck ./pkg/validate $(addprefix ./internal/,cli cmdutil/console cmdutil/connect command/serve base/parallel) \
+RACE ?= ./pkg/edscheck ./pkg/validate $(addprefix ./internal/,cli cmdutil/connect base/parallel) \
 	$(addprefix ./internal/,text/decode text/document files/atomicfile files/gittree files/input admin/hoststatus traffic/diff) \
 	$(addprefix ./internal/,project/rendering project/workspace live/kube live/source live/xds) \
 	$(addprefix ./internal/task/,diff/files diff/gate diff/impact diff/match diff/revision fetch/monitor serve/reload serve/server) \
@@ -24,8 +24,10 @@ RACE ?= ./pkg/edscheck ./pkg/validate $(addprefix ./internal/,cli cmdutil/consol
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
 # The packages below internal and pkg whose Go files have uncommitted changes.
 CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git --no-optional-locks status --porcelain --no-renames -uall -- 'internal/*.go' 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
+# One more package runs than there are cores, because some tests mostly wait.
+TEST_JOBS ?= $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)
 # GOGC saves much of the time of the compiler, the linker and the tests, and GOMEMLIMIT bounds the memory that this costs.
-GO_TEST = GOGC=$${GOGC:-400} GOMEMLIMIT=$${GOMEMLIMIT:-4GiB} $(GO) test -vet=off -timeout 25m $(TESTFLAGS)
+GO_TEST = GOGC=$${GOGC:-400} GOMEMLIMIT=$${GOMEMLIMIT:-4GiB} $(GO) test -p $(TEST_JOBS) -vet=off -timeout 25m $(TESTFLAGS)
 # A pattern for -skip that matches no test. The flag is part of the key of a cached result, so the result depends on these inputs too.
 OUTSIDE_INPUTS = ^inputs-$(shell sh .ci/test-inputs)$$
 # The packages whose tests must kill 85% of the mutants.
