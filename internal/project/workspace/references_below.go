@@ -6,13 +6,14 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/text/k8s"
 	"github.com/edsctl/edsctl/internal/text/skim"
 )
 
-// readBelow is the last resort for an absolute path in a bootstrap: the only file of that name below the bootstrap. A directory
+// readBelow is the last resort for an absolute path in a bootstrap: the only file of that name in a subdirectory beside it. A directory
 // of xDS files is often mounted under another name.
 func (w *Workspace) readBelow(from, reference string) (string, []byte, error) {
 	_, isMapped := w.mapPath(reference)
@@ -21,13 +22,58 @@ func (w *Workspace) readBelow(from, reference string) (string, []byte, error) {
 	}
 
 	namesakes := grouping.Where(w.filesBelowBootstrap(from)[path.Base(reference)], w.mayBeInEnvironment)
-	if len(namesakes) != 1 || w.newlyNeedsLastResort(from, reference, namesakes[0]) {
+	if older := slices.DeleteFunc(slices.Clone(namesakes), w.isNewFile); len(older) > 0 { // a new copy takes nothing away
+		namesakes = older
+	}
+	if len(namesakes) != 1 || !w.isOnlyFor(from, path.Dir(namesakes[0])) || w.newlyNeedsLastResort(from, reference, namesakes[0]) {
 		return reference, nil, fs.ErrNotExist
 	}
-	return w.readFirst(from, reference, slices.Values(namesakes))
+
+	found, text, err := w.readFirst(from, reference, slices.Values(namesakes))
+	if err == nil && isText(found, text) && !skim.MentionsEnvoy(text) && !emptyResponse().Match(text) {
+		return reference, nil, fs.ErrNotExist
+	}
+	return found, text, err
 }
 
-// filesBelowBootstrap returns the project's files below a file by their base names, and none if that file is no plain bootstrap.
+// isOnlyFor reports whether a bootstrap or a file in a directory names each file of configuration there. Otherwise the directory
+// has variants or belongs to another proxy, and its files must be paired by name. What a change adds or stops naming does not count.
+func (w *Workspace) isOnlyFor(bootstrap, dir string) bool {
+	return w.ownDirectories.get(bootstrap+"\x00"+dir, func() bool {
+		referrers, _ := w.readRegular(bootstrap) // loading reports the error
+		if w.config.readOld != nil {
+			referrers = slices.Concat(referrers, w.oldReferrersBelow(bootstrap))
+		}
+
+		var names []string
+		for _, name := range w.projects.Below(context.Background(), bootstrap) {
+			if path.Dir(name) != dir || !hasConfigExtension(name) || !w.mayBeInEnvironment(name) {
+				continue
+			}
+			text, _ := w.readRegular(name) // an unreadable file is no configuration
+			if skim.MayReference(name, text) {
+				referrers = slices.Concat(referrers, text)
+			}
+			if skim.MentionsEnvoy(text) && !w.isNewFile(name) {
+				names = append(names, path.Base(name))
+			}
+		}
+
+		isNamed := grouping.Set(strings.FieldsFunc(string(referrers), skim.IsSeparator), path.Base)
+		return grouping.Every(names, func(name string) bool { return isNamed[name] })
+	})
+}
+
+// isNewFile reports whether the workspace is the new side of a comparison whose old side lacks a file.
+func (w *Workspace) isNewFile(name string) bool {
+	if w.config.readOld == nil {
+		return false
+	}
+	_, err := w.config.readOld(name)
+	return err != nil
+}
+
+// filesBelowBootstrap returns the project's files one directory below a file by their base names, and none if that file is no plain bootstrap.
 func (w *Workspace) filesBelowBootstrap(from string) map[string][]string {
 	return w.below.get(from, func() map[string][]string {
 		text, _ := w.readRegular(from) // loading reports the error
@@ -37,7 +83,9 @@ func (w *Workspace) filesBelowBootstrap(from string) map[string][]string {
 
 		byName := map[string][]string{}
 		for _, name := range w.projects.Below(context.Background(), from) {
-			byName[path.Base(name)] = append(byName[path.Base(name)], name)
+			if path.Dir(path.Dir(name)) == path.Dir(from) {
+				byName[path.Base(name)] = append(byName[path.Base(name)], name)
+			}
 		}
 		return byName
 	})

@@ -129,11 +129,12 @@ type Workspace struct {
 	clientSigns   *sync.Map // the *clientsigns.Signs of each directory
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
-	declared     *declaredPaths
-	environment  *environment              // set if the workspace reads files for one
-	readers      memo[*Workspace]          // for each declared environment; see inDeclared
-	oldReferrers memo[[]byte]              // see oldReferrersBelow
-	below        memo[map[string][]string] // the project's files below a directory, by their base names
+	declared       *declaredPaths
+	environment    *environment              // set if the workspace reads files for one
+	readers        memo[*Workspace]          // for each declared environment; see inDeclared
+	oldReferrers   memo[[]byte]              // see oldReferrersBelow
+	below          memo[map[string][]string] // the project's files below a directory, by their base names
+	ownDirectories memo[bool]                // see isOnlyFor
 
 	keys             *keySource // set if the workspace reads one proxy of a Kustomize build
 	directoriesAbove memo[[]string]
