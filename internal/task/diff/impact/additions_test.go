@@ -166,6 +166,7 @@ func TestDeadRoutes(t *testing.T) {
 		{"two routes to no hosts", with("", empty), with(two, empty), "review dead-route"},
 		{"weight of 0", with("", empty), with(idle, empty), "pass"},
 		{"no hosts for an old route either", with(one, empty), with(two, empty), "review dead-route"},
+		{"a placeholder that an old route uses", with(one, "resources: []"), with(two, "resources: []"), "pass"},
 		{"one more stub", without.edited(web, "resources: []"), with(one, web).edited(web, "resources: []"), "pass"},
 		{"new warning", without, with(one, empty), "review eds-no-endpoints"},
 		{"old rejection", with("", misnamed), with(one, misnamed), "review dead-route"},

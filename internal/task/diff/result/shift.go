@@ -2,7 +2,9 @@ package result
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -34,7 +36,14 @@ func (r *Result) Shift(t *diff.Traffic) Shift {
 
 	// Requests that found no host lose nothing, so the first hosts of an empty cluster are no shift.
 	recovered := max(0, -t.Unavailable.Delta)
+	if slices.ContainsFunc(r.Changes, setsMaintenance) { // nor is the end of maintenance mode
+		recovered += max(0, -t.Dropped.Delta)
+	}
 	return Shift{Share: RoundShare(max(0, share-recovered)), Redirected: max(0, redirected-recovered)}
+}
+
+func setsMaintenance(c diff.Change) bool {
+	return c.Kind == diff.Bootstrap && strings.HasPrefix(c.Field, "runtime key "+admindump.MaintenanceKey(""))
 }
 
 // MovesKeys reports whether a request's host depends on its hash key, so that a move ends sessions and empties caches.

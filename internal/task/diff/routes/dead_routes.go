@@ -140,7 +140,8 @@ func (c *Comparer) newLoss(t newTarget) (targetLoss, error) {
 	isEmpty := len(outcome.Endpoints) == 0 && !loss.isUndefined
 	isStub := isEmpty && measure.IsOneMoreStub(t.proxies, t.Cluster)
 	hasNewError := !outcome.Accepted() && loss.cause != nil && c.Errors.AgeOf(t.client, loss.cause) > match.AgeOld
-	if isStub || hasNewError {
+	isPlaceholder := loss.cause != nil && t.proxies.Old.RoutesToCluster(t.Cluster) // routes use it already, so something fills it in
+	if isStub || hasNewError || isPlaceholder {
 		return targetLoss{}, nil
 	}
 	if t.proxies.Old.RoutesTo(t.Target) { // a loss of the old routes fails the gate
