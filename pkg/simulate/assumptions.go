@@ -61,7 +61,7 @@ func (s *run) noteMissingCluster(r *eds.Resource) {
 	case !r.Shows().Has(eds.ShowsPolicy): // noteShape covers it
 	case LocalityModeUnknown(r, s.client, s.o):
 		s.result.ask(diag.NeedsLocalityMode, "no-cluster",
-			"no cluster was given, so default settings are assumed, which ignore locality weights")
+			"no cluster was given, and the default settings ignore locality weights")
 	case len(groups) > 1 || isOneGroupOfSeveral:
 		s.result.AddNotes(diag.Note{
 			Code: "no-cluster", Text: "no cluster was given, so default settings are assumed", Needs: diag.NeedsCluster, Routine: true,
