@@ -100,21 +100,16 @@ func (w *Workspace) mayBeInEnvironment(name string) bool {
 // newlyNeedsLastResort reports whether a change has moved a referenced file, or has changed the reference to one that stays. The
 // proxy may then not find it.
 func (w *Workspace) newlyNeedsLastResort(from, reference, found string) bool {
-	readOld := w.config.readOld
-	if readOld == nil {
+	if w.config.readOld == nil {
 		return false
 	}
 
-	existed := func(name string) bool {
-		_, err := readOld(name)
-		return err == nil && name != from
-	}
+	existed := func(name string) bool { return name != from && !w.isNewFile(name) }
 	if slices.ContainsFunc(slices.Collect(w.placesNear(from, path.Clean(reference))), existed) {
 		return true
 	}
 
-	_, err := readOld(from)
-	return err == nil && existed(found) && !bytes.Contains(w.oldReferrersBelow(from), []byte(reference))
+	return !w.isNewFile(from) && existed(found) && !bytes.Contains(w.oldReferrersBelow(from), []byte(reference))
 }
 
 // oldReferrersBelow joins the old texts of a bootstrap and of the files below it, if they may have references.
