@@ -1,12 +1,14 @@
 package rendering
 
 import (
+	"bytes"
 	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/cmdline"
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/project/kustomize"
 	"github.com/edsctl/edsctl/internal/text/document"
@@ -124,7 +126,7 @@ func (a *Advisor) suspectsIn(dir string) map[string]bool {
 	old, current := a.before.catalog.load(dir), a.after.catalog.load(dir)
 	was, now := a.before.effectsOf(old), a.after.effectsOf(current)
 	changed := a.changedEffects(was, now)
-	if files := append(a.strandedFiles(was, now), lostOverrides(was, now)...); len(files) > 0 {
+	if files := append(a.strandedFiles(was, now), a.lostOverrides(was, now)...); len(files) > 0 {
 		changed = append(changed, effect{files: files})
 	}
 	if len(changed) == 0 {
@@ -177,11 +179,14 @@ func (a *Advisor) strandedFiles(was, now effects) (files []string) {
 	return files
 }
 
-// lostOverrides returns the files that replaced a key which the build now deploys.
-func lostOverrides(was, now effects) (files []string) {
+// lostOverrides returns the files that replaced a key which the build now deploys, unless they only repeated its text.
+func (a *Advisor) lostOverrides(was, now effects) (files []string) {
 	for key, overrides := range was.replacedBy {
+		differs := func(override string) bool {
+			return !bytes.Equal(a.before.catalog.read(override), a.after.catalog.read(key.file))
+		}
 		if now.deployed[key] && now.replacedBy[key] == nil {
-			files = append(files, overrides...)
+			files = append(files, grouping.Where(overrides, differs)...)
 		}
 	}
 	return files
