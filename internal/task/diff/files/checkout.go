@@ -174,6 +174,7 @@ func (c *Comparer) reportUnrendered(u *unrendered) {
 	u.first.Text = "not rendered: " + phrase.List(u.files, phrase.Few)
 	r := u.first.ReviewWith(u.Path, message, "it renders what you intend, or compare that with "+how, "to compare it, add "+how)
 	r.NewFile = u.first.File
+	c.unrendered[u.Path] = true
 	c.Add(r)
 }
 

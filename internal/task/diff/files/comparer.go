@@ -23,6 +23,7 @@ type Comparer struct {
 	// These are set if there is a Checkout.
 	advisor        *rendering.Advisor
 	needsRendering map[string]bool // the changed files that belong to a chart or kustomization without a rendering
+	unrendered     map[string]bool // the paths of those charts and kustomizations, if they have a reason
 	unread         []string        // the changed files that were not read as configuration
 }
 
@@ -39,7 +40,7 @@ func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
 		}
 		return roots
 	})
-	return &Comparer{Comparison: c, effects: effects, oldRoots: oldRoots}
+	return &Comparer{Comparison: c, effects: effects, oldRoots: oldRoots, unrendered: map[string]bool{}}
 }
 
 // Compare finds what the decoded messages do not show: errors, text that was not evaluated, and referenced files.

@@ -45,8 +45,22 @@ func (c *Comparer) compareMeshObjects(before, after []*meshObject) {
 			r.Changes[0].Text += "; " + why
 			r.Changes[0].Summary = result.ExtendSummary(r.Changes[0].Summary, "; "+why)
 		}
-		c.Add(r)
+		c.addUnevaluated(r)
 	}
+}
+
+// addUnevaluated adds the review of a text or an object. The mesh objects in a chart's templates are one edit, which needs no
+// review of its own if the chart has a reason to be rendered.
+func (c *Comparer) addUnevaluated(r *result.Result) {
+	dir, _, isTemplate := strings.Cut("./"+r.Name, "/templates/")
+	if isTemplate && r.ChangesMeshObjects() && !rendering.IsName(r.Name) {
+		chart := path.Clean(dir)
+		if c.unrendered[chart] {
+			return
+		}
+		r.Edit, r.WholeEdit = result.NewEdit(result.EditChart, nil, chart), true
+	}
+	c.Add(r)
 }
 
 func (m meshChange) isNested() bool {

@@ -90,15 +90,15 @@ func (c *Comparer) compareTexts(was, now *textPart) {
 	switch {
 	case was == nil:
 		u.Text = "added" + detail
-		c.Add(u.Review(now.file, "", now.file))
+		c.addUnevaluated(u.Review(now.file, "", now.file))
 	case now == nil:
 		u.Text = "removed" + detail
-		c.Add(u.Review(was.file, was.file, ""))
+		c.addUnevaluated(u.Review(was.file, was.file, ""))
 	case !bytes.Equal(was.data, now.data) && was.content() != now.content():
 		u.Text = "changed" + detail
 		u.Line = firstDifferentLine(was.data, now.data)
 		u.Summary = summarizeFile(u.Text, was.data, now.data, now.kind == result.ReasonTemplate && hasChangesIn(&c.Report, now.file))
-		c.Add(u.Review(now.file, was.file, now.file))
+		c.addUnevaluated(u.Review(now.file, was.file, now.file))
 	}
 }
 

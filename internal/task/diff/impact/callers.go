@@ -2,13 +2,10 @@ package impact
 
 import (
 	"cmp"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/project/istio"
-	"github.com/edsctl/edsctl/internal/project/rendering"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/diff/match"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
@@ -223,29 +220,4 @@ func moveTo(r *result.Result, at istio.Place) {
 		reason.Line = at.Line
 		reason.InOld = at.InOld
 	}
-}
-
-// foldCharts gives the unevaluated templates of a chart one reason. If the chart has a reason to be rendered, that is enough.
-func foldCharts(report *result.Report) {
-	unrendered := map[string]bool{}
-	for _, r := range report.Results {
-		if !r.Same() && r.Changes[0].Field == result.ReasonUnrendered {
-			unrendered[r.Name] = true
-		}
-	}
-
-	kept := report.Results[:0]
-	for _, r := range report.Results {
-		before, _, isTemplate := strings.Cut("./"+r.Name, "/templates/")
-		if isTemplate && r.ChangesMeshObjects() && !rendering.IsName(r.Name) {
-			chart := path.Clean(before)
-			r.Edit = result.NewEdit(result.EditChart, nil, chart)
-			r.WholeEdit = true
-			if unrendered[chart] {
-				continue
-			}
-		}
-		kept = append(kept, r)
-	}
-	report.Results = kept
 }

@@ -37,7 +37,6 @@ func (d *division) compareRendering(name string) (*result.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	foldCharts(report)
 	if failure := before.Workspace.Renderings().Named(name).Excused; failure != nil {
 		report.Results = baseFailure(name, failure, report.Results)
 	}

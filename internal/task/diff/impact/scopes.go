@@ -97,12 +97,7 @@ func (d *division) compareRemaining() (*result.Report, error) {
 	}
 
 	before, after := d.withoutCallers(sides[0], sides[1])
-	report, err := compareSides(before, after, o)
-	if err != nil {
-		return nil, err
-	}
-	foldCharts(report)
-	return report, nil
+	return compareSides(before, after, o)
 }
 
 // samePath returns the other side's name for the place of a file, whatever is there.
