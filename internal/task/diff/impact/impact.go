@@ -79,12 +79,27 @@ func compareSides(before, after side.Side, o match.Options) (*result.Report, err
 			return nil, err
 		}
 	}
+	return finish(c, inRoutes, inFiles), nil
+}
 
+// findRejections is compareSides for an old side that is not known. Only what a client rejects can be judged without it.
+func findRejections(before, after side.Side, o match.Options) *result.Report {
+	c := match.PairSides(before, after, o)
+	inRoutes, inFiles := routes.New(c, match.ClusterEffects{}), files.New(c, match.ClusterEffects{})
+	if o.ComparesAll() { // otherwise applySubject finds them
+		c.Report.ChangedFiles = c.Files.Changed
+		inFiles.ReportNewErrors(func(diag.Client, *diag.Finding) bool { return true })
+	}
+	return finish(c, inRoutes, inFiles)
+}
+
+// finish returns the part of a report that the user has asked for and may see.
+func finish(c *match.Comparison, inRoutes *routes.Comparer, inFiles *files.Comparer) *result.Report {
 	c.Report.Notes = append(clientNotes(c), c.Report.Notes...)
 	dropUnnamed(c)
 	applySubject(c, inRoutes, inFiles)
 	hideSecretSummaries(c)
-	return &c.Report, nil
+	return &c.Report
 }
 
 // hideSecretSummaries removes the summaries of changes inside a Kubernetes Secret, where any text may be confidential.

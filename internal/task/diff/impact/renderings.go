@@ -33,13 +33,14 @@ func (d *division) compareRendering(name string) (*result.Report, error) {
 	}
 
 	o.Submodules, o.Checkout = nil, nil
-	report, err := compareSides(narrowed(before, before.Parts[name]), narrowed(after, after.Parts[name]), o)
-	if err != nil {
-		return nil, err
+	before, after = narrowed(before, before.Parts[name]), narrowed(after, after.Parts[name])
+	failure := before.Workspace.Renderings().Named(name).Excused
+	if failure == nil {
+		return compareSides(before, after, o)
 	}
-	if failure := before.Workspace.Renderings().Named(name).Excused; failure != nil {
-		report.Results = baseFailure(name, failure, report.Results)
-	}
+
+	report := findRejections(before, after, o)
+	report.Results = append(report.Results, unrenderedBase(name, failure))
 	return report, nil
 }
 
@@ -48,15 +49,10 @@ func narrowed(s side.Side, part *workspace.Inventory) side.Side {
 	return s
 }
 
-// baseFailure returns the results for a rendering whose old side is not known. Of the comparison with nothing, only the
-// rejections are true.
-func baseFailure(name string, failure *rendering.Error, results []*result.Result) []*result.Result {
+// unrenderedBase returns the result for a rendering whose old side is not known.
+func unrenderedBase(name string, failure *rendering.Error) *result.Result {
 	u := result.Uncompared{Field: result.ReasonBaseUnrendered, Text: "the old version cannot be rendered: " + failure.Err.Error(), File: name}
-	r := u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "its new output is what you intend", "")
-	return append(slices.DeleteFunc(results, func(r *result.Result) bool {
-		rejected := slices.ContainsFunc(r.Reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonRejected })
-		return !rejected && !r.IsRejected()
-	}), r)
+	return u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "its new output is what you intend", "")
 }
 
 // retiredCommand returns the result for a rendering whose new side is not known, because only the command of the base may run.
