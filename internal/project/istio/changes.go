@@ -24,7 +24,8 @@ type Comparison struct {
 // Comparisons has a comparison for each environment.
 type Comparisons []*Comparison
 
-// Pair is a proxy before and after a change. The side that lacks it is nil.
+// Pair is a proxy before and after a change. The side that lacks it is nil. A nil Pair stands for a proxy outside a mesh, where
+// nothing is routine, idle or lost with a Service.
 type Pair struct {
 	Old, New *Sidecar
 	// Callers are those that have these two versions.

@@ -32,6 +32,10 @@ func (p *Pair) RemovedClusters() (names []string) {
 
 // Removal returns the removed Service or port that a listener, virtual host, domain or cluster belongs to, or nil.
 func (p *Pair) Removal(name string) *Loss {
+	if p == nil {
+		return nil
+	}
+
 	i := slices.IndexFunc(p.removed, func(port servicePortName) bool { return port.owns(name, !p.Old.IsGateway()) })
 	if i < 0 {
 		return nil
@@ -85,6 +89,10 @@ func (d *doubt) asCheck() string {
 
 // LosesTrack reports whether the endpoints of a cluster are known only on the old side. The loss is nil if it had none.
 func (p *Pair) LosesTrack(cluster string) (loss *Loss, ok bool) {
+	if p == nil {
+		return nil, false
+	}
+
 	had, wasKnown := p.was.hasEndpoints[cluster]
 	_, isKnown := p.now.hasEndpoints[cluster]
 	if !wasKnown || isKnown || !p.now.has(cluster) {

@@ -10,6 +10,11 @@ import (
 
 // This file recognizes the differences that come with routine changes and take no traffic from anything else.
 
+// IsRoutineDomain reports whether a domain can go to another virtual host without taking requests from any route.
+func (p *Pair) IsRoutineDomain(domain string) bool {
+	return p != nil && (p.IsNewName(domain) || p.ServesAlike(domain))
+}
+
 // IsNewName reports whether a domain leads to a Service that only the new side has. Nothing could resolve it before.
 func (p *Pair) IsNewName(domain string) bool {
 	return slices.ContainsFunc(p.added, func(s servicePortName) bool { return s.whole && s.hasDomain(domain) })
@@ -25,7 +30,7 @@ func (p *Pair) ServesAlike(domain string) bool {
 // HTTP Services share on that port. That happens when a port whose protocol was detected is declared as HTTP.
 func (p *Pair) MovesToSharedListener(name string) bool {
 	address, port, _ := strings.Cut(name, "_")
-	return !p.New.IsGateway() && slices.ContainsFunc(p.New.Services, func(s meshService) bool {
+	return p != nil && !p.New.IsGateway() && slices.ContainsFunc(p.New.Services, func(s meshService) bool {
 		host := origin{place: s.Host + ":" + port}
 		was, now := p.was.digests[host], p.now.digests[host]
 		keepsRoutes := now != "" && (was == now || was == now+now) // both listeners may have had them
@@ -35,12 +40,16 @@ func (p *Pair) MovesToSharedListener(name string) bool {
 
 // IsNewListener reports whether a sidecar's listener is for a new Service or for a new port of one.
 func (p *Pair) IsNewListener(name string) bool {
-	return !p.New.IsGateway() && slices.ContainsFunc(p.added, func(s servicePortName) bool { return s.hasListener(name) })
+	return p != nil && !p.New.IsGateway() && slices.ContainsFunc(p.added, func(s servicePortName) bool { return s.hasListener(name) })
 }
 
 // IsReplicaListener reports whether a sidecar's listener is for one Pod of a workload that has Pods on both sides. Each Pod behind
 // a headless Service has one.
 func (p *Pair) IsReplicaListener(name string) bool {
+	if p == nil {
+		return false
+	}
+
 	address, _, _ := strings.Cut(name, "_")
 	before, after := p.Old.translation.cluster.ownersOfAddresses(), p.New.translation.cluster.ownersOfAddresses()
 	owner := cmp.Or(before[address], after[address])
@@ -59,8 +68,12 @@ func (p *Pair) IsReplicaListener(name string) bool {
 // a route that was left out.
 func (p *Pair) IsIdle(cluster string) bool {
 	d, ok := parseDestination(cluster)
+	if p == nil || !ok {
+		return false
+	}
+
 	t := p.New.translation
-	if !ok || t.cluster.unreadDoubt("", "VirtualService", "HTTPRoute") != nil || bytes.Contains(p.now.routing, []byte(cluster)) {
+	if t.cluster.unreadDoubt("", "VirtualService", "HTTPRoute") != nil || bytes.Contains(p.now.routing, []byte(cluster)) {
 		return false
 	}
 	// Without all callers, a service that this one does not use stands for those that do.

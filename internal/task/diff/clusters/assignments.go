@@ -84,9 +84,11 @@ func (c *Comparer) compareAssignment(u *update) (*result.Result, error) {
 	if u.AbandonedBy != "" {
 		reviewAbandoned(r, u.AbandonedBy, u.Pair)
 	}
-	switch {
+	switch loss, losesTrack := c.Caller.LosesTrack(r.Name); {
 	case err != nil:
 		return r, err
+	case u.New == nil && losesTrack:
+		c.explainLostPods(r, loss)
 	case u.New == nil && c.movesToServer(u.Old): // the change of its cluster gets a review
 	case u.New == nil:
 		c.checkUnused(r, u.Old)
@@ -95,6 +97,9 @@ func (c *Comparer) compareAssignment(u *update) (*result.Result, error) {
 	case r.MayAffectRequests():
 		u.proxies = match.ProxyPair{Old: c.Old.ProxyOf[u.OldUse.Deployment], New: c.New.ProxyOf[u.NewUse.Deployment]}
 		c.setOldSiblingsAside(u)
+		if isUnused, err := c.isUnusedInMesh(r, u); isUnused || err != nil {
+			return r, err
+		}
 		r.IsIdle = c.staysIdle(u)
 		c.checkChanges(r, u)
 		err = c.simulateUpdate(r, u)

@@ -69,7 +69,7 @@ func (c *Comparer) CompareClusters() error {
 			continue
 		case p.Old == nil:
 			r.Changes = []diff.Change{c.Located(diff.Change{Kind: result.KindClusterAdded, New: r.Name, Effect: diff.Computed}, was, now)}
-		case c.ClusterOutlivesProxy(p.Old):
+		case c.ClusterOutlivesProxy(p.Old), c.LeavesWithService(r.Name):
 			continue
 		default:
 			r.Changes = []diff.Change{c.Located(diff.Change{Kind: result.KindClusterRemoved, Old: r.Name, Effect: diff.Computed}, was, now)}

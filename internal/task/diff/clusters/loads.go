@@ -110,7 +110,7 @@ func (c *Comparer) recordSubsets(r *result.Result, u *update, groups []measure.H
 // staysIdle reports whether the hosts of an update get no requests in either version. The new version alone is not enough,
 // because Envoy may get the hosts before the routes.
 func (c *Comparer) staysIdle(u *update) bool {
-	if c.Generated || !isIdle(c.New, u.NewUse) || !isIdle(c.Old, u.OldUse) {
+	if c.IsGenerated() || !isIdle(c.New, u.NewUse) || !isIdle(c.Old, u.OldUse) {
 		return false
 	}
 	return !c.leavesPaths() && len(c.New.LeftOut(u.New)) == 0

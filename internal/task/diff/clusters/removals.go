@@ -108,7 +108,7 @@ func (c *Comparer) checkRename(r *result.Result, p diff.Pair, proxies match.Prox
 // reviewOpenConnections reports a CDS cluster that goes away together with a route to it inside an LDS listener. Envoy removes
 // the cluster at once, but open connections keep the listener's old routes until they have drained. RDS updates them in place.
 func (c *Comparer) reviewOpenConnections(r *result.Result, at diff.Change, removed *eds.Resource, p match.ProxyPair) {
-	judgesEnvoy := c.ComparesAll() && !c.Generated && match.IncludesEnvoy(match.ClientsOfProxies(p))
+	judgesEnvoy := c.ComparesAll() && !c.IsGenerated() && match.IncludesEnvoy(match.ClientsOfProxies(p))
 	if !judgesEnvoy || p.Old == nil || p.New == nil {
 		return
 	}

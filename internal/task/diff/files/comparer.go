@@ -68,7 +68,7 @@ func (c *Comparer) Compare() error {
 		c.Notef(result.CodeNotCompared, "both versions refer to the same files, so no change in them can be shown: %s",
 			phrase.List(slices.Compact(shared), phrase.Many))
 	}
-	if len(renamed) > 0 && !c.Generated { // callers are not files
+	if len(renamed) > 0 && !c.IsGenerated() { // callers are not files
 		c.Notef(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: %s", phrase.List(renamed, phrase.Many))
 	}
 
@@ -100,7 +100,7 @@ func (c *Comparer) Compare() error {
 	c.reviewWarnings()
 	c.reviewPlaceholders()
 	for _, p := range c.Files.Changed {
-		if c.BothWhole() && !c.Generated {
+		if c.BothWhole() && !c.IsGenerated() {
 			c.reviewUnaccounted(p)
 		}
 	}

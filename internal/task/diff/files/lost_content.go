@@ -19,7 +19,7 @@ import (
 
 // checkLostContent fails the gate for each path that held configuration, and now is empty or holds other text.
 func (c *Comparer) checkLostContent() error {
-	if c.Generated || c.Old.Live.Scheme != "" || c.New.Live.Scheme != "" {
+	if c.IsGenerated() || c.Old.Live.Scheme != "" || c.New.Live.Scheme != "" {
 		return nil
 	}
 

@@ -100,7 +100,7 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 	was = append(was, c.MovedFindings(p, c.Old.Workspace.Findings)...)
 	for _, f := range introduced(c.Old.Side, c.New.Side, was, now) {
 		// istiod repeats the clusters of the proxy's own bootstrap in the resources of each new Service.
-		if c.Generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
+		if c.IsGenerated() && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
 			continue
 		}
 		isHarmful := subscription.IsCutOff(f) || isUnshownOutage(&f) || !match.IncludesEnvoy(match.ClientsOfFiles(p)) && harmsGRPC(&f)
@@ -180,12 +180,14 @@ func (c *Comparer) needsReason(f *diag.Finding, about *eds.Resource) bool {
 		return false
 	}
 	if f.MissingCluster == "" || about != nil {
-		return !c.Generated
+		return !c.IsGenerated()
 	}
 	isRemoval := func(r result.Reason) bool {
 		return r.Edit.Kind() == result.EditRemoval && r.Edit.Name() == f.MissingCluster
 	}
 	removed := slices.ContainsFunc(c.Report.Results, func(r *result.Result) bool { return slices.ContainsFunc(r.Reasons, isRemoval) })
+	existed := slices.ContainsFunc(c.Old.Clusters, func(r *eds.Resource) bool { return r.ClusterName() == f.MissingCluster })
+	removed = removed || existed && c.LeavesWithService(f.MissingCluster)
 	return !removed && !slices.Contains(c.Old.OutsideClusters, f.MissingCluster)
 }
 

@@ -3,6 +3,7 @@ package impact
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/project/istio"
@@ -117,6 +118,15 @@ func compareCaller(p *istio.Pair, was, now side.Side, o match.Options) (*result.
 	return &result.Report{Results: found.Results, Other: found.Other, Notes: found.Notes, ChangedFiles: found.ChangedFiles, SetAside: found.SetAside}, nil
 }
 
+// resourceNames returns the names of what a result is about, outermost first.
+func resourceNames(r *result.Result) []string {
+	names := strings.Split(r.Name, " > ")
+	if !r.Same() && r.Changes[0].Field == "domains" {
+		names = append(names, r.Changes[0].Old)
+	}
+	return names
+}
+
 func compareTranslations(p *istio.Pair, was, now side.Side, o match.Options) (*result.Report, error) {
 	if p.Old == nil || p.New == nil {
 		return gatewayResults(p), nil
@@ -125,20 +135,22 @@ func compareTranslations(p *istio.Pair, was, now side.Side, o match.Options) (*r
 	o.Submodules = nil
 	o.Checkout = nil
 	o.OnlyRelatedNotes = false
-	o.Generated = true
+	o.Caller = p
 	was.OutsideClusters, now.OutsideClusters = p.Untraced()
+	for _, name := range now.OutsideClusters {
+		if text := p.New.ExplainUntraced(name, false); text != "" && !slices.Contains(was.OutsideClusters, name) {
+			o.Untraced = append(o.Untraced, match.Untraced{Cluster: name, Text: text})
+		}
+	}
+
 	found, err := compareSides(was, now, o)
 	if err != nil {
 		return nil, err
 	}
-	found.Results = withoutRoutine(p, found.Results, was.OutsideClusters)
-	reviewMovedListeners(found, p)
-	foldRemovals(found, p)
-	explainLostEndpoints(found, p)
-	for _, name := range now.OutsideClusters {
-		if text := p.New.ExplainUntraced(name, false); text != "" && !slices.Contains(was.OutsideClusters, name) {
-			noteUntraced(found, name, text)
-		}
+
+	found.Results = append(found.Results, match.LostServices(p)...)
+	for _, u := range o.Untraced {
+		found.Notes.Add(diag.Note{Code: "cluster-missing", Text: u.Text})
 	}
 	return found, nil
 }

@@ -38,7 +38,7 @@ func (c *Comparison) pairAssignments() (updates []*Update) {
 	}
 	was, now := c.groupUses(c.Old, c.New, before, after), c.groupUses(c.New, c.Old, after, before)
 	for _, pair := range c.matchAssignments(firstUses(was), firstUses(now)) {
-		if pair.New == nil && c.ClusterOutlivesProxy(pair.Old) {
+		if pair.New == nil && (c.ClusterOutlivesProxy(pair.Old) || c.LeavesWithService(pair.Old.Name)) {
 			c.Compared.recordAssignment(c.Old, pair.Old, nil)
 			continue
 		}

@@ -42,10 +42,15 @@ type Options struct {
 	// FilesArePositions is set if each side is deployed together, so that it does not matter which file has a resource.
 	FilesArePositions bool
 	// Former has, for a scope that is new, the old versions of the files that it shares with others.
-	Former    map[*workspace.File]*workspace.File
-	Meshes    istio.Comparisons // of the whole input, of which the sides may be one part
-	Generated bool              // the sides are what istiod sends to one proxy
+	Former map[*workspace.File]*workspace.File
+	Meshes istio.Comparisons // of the whole input, of which the sides may be one part
+	// Caller is set if the sides are what istiod sends to one proxy. It tells the steps what the objects say about a difference.
+	Caller   *istio.Pair
+	Untraced []Untraced // of that proxy
 }
+
+// Untraced says why the requests to a cluster that is newly outside the input are not traced.
+type Untraced struct{ Cluster, Text string }
 
 // Subject is the part of a configuration that the user asks about. The zero value stands for all of it.
 type Subject struct {
@@ -56,6 +61,9 @@ type Subject struct {
 
 // ComparesAll reports whether no option limits the comparison.
 func (o Options) ComparesAll() bool { return o.Subject == Subject{} }
+
+// IsGenerated reports whether the sides are what istiod sends to one proxy.
+func (o Options) IsGenerated() bool { return o.Caller != nil }
 
 // Asked returns the subject, whether it limits the comparison or the report.
 func (o Options) Asked() Subject { return cmp.Or(o.Subject, o.Kept) }

@@ -76,7 +76,7 @@ func (t *unmetTable) add(u unmet) {
 }
 
 // ShowsUnmet reports whether each side has all that its proxies get from files. In a mesh, a loss is reported for its Service.
-func (c *Comparison) ShowsUnmet() bool { return c.BothWhole() && c.ComparesAll() && !c.Generated }
+func (c *Comparison) ShowsUnmet() bool { return c.BothWhole() && c.ComparesAll() && !c.IsGenerated() }
 
 func (c *Comparison) findUnmet() unmetTable {
 	t := unmetTable{byRef: map[Ref]*unmet{}, mayBeMet: map[Ref]bool{}}

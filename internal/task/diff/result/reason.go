@@ -40,10 +40,9 @@ type Reason struct {
 	Related []Reason `json:"related,omitempty"`
 	Display Display  `json:"-"`
 
-	Alias   string  `json:"-"` // for a Subject with an index, a name that stays the same when its neighbours change
-	Edit    Edit    `json:"-"` // equal for the reasons of one edit
-	Cluster string  `json:"-"` // the cluster that a ReasonUnknownCluster is about
-	Figure  float64 `json:"-"` // the share that fails or moves, or the load factor
+	Alias  string  `json:"-"` // for a Subject with an index, a name that stays the same when its neighbours change
+	Edit   Edit    `json:"-"` // equal for the reasons of one edit
+	Figure float64 `json:"-"` // the share that fails or moves, or the load factor
 	// Assignment names the only edited assignment of a route that came with its folder. That name approves the reason too.
 	Assignment string `json:"-"`
 	FromRule   bool   `json:"-"` // it is a finding of validate

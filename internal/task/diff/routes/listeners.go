@@ -157,6 +157,7 @@ func (c *Comparer) CompareProxies() error {
 				}
 				c.recordEdit(p, pair.Old, pair.New, c.Report.Results[earlier:])
 				skipped = append(skipped, unknown...)
+			case c.Caller.IsReplicaListener(either.name), c.LeavesWithService(either.name):
 			case pair.Old == nil && c.wouldShow(c.Old, p.Old, before, either, c.New.IsDumped(p.New) && oldFiles.mayHide(either)):
 				c.addListener(p, either, before)
 			case pair.New == nil && c.OutlivesProxy(p, either.at.File):
@@ -238,6 +239,10 @@ func (c *Comparer) addListener(p match.ProxyPair, l *listener, existing []*liste
 		}
 	}
 
+	if change.Effect == diff.NotComputed && c.Caller.IsNewListener(l.name) { // no client could reach its address before
+		return
+	}
+
 	r := result.New(l.name, "", l.at.File, c.Located(change, side.Place{}, l.at))
 	for _, ch := range l.chains {
 		c.addedTargets = append(c.addedTargets, c.newTargetsOf(new(ch.node()), p, r)...)
@@ -253,6 +258,9 @@ func (c *Comparer) removeListener(l *listener, isReason bool) {
 	r := result.New(l.name, l.at.File, "", c.Located(change, l.at, side.Place{}))
 	switch {
 	case !isReason || c.Unlinked.LedTo(l.at.File, r.Changes[0].Line):
+	case c.Caller.MovesToSharedListener(l.name):
+		message := "listener " + result.TheSubject + " is removed, because its port is now declared as HTTP"
+		r.AskReview(result.ReasonRemoved, r.Changes[0], message, "the clients send only plain HTTP to this port, with the Service's name as the host")
 	case l.message != nil:
 		r.Fail(result.ReasonRemoved, r.Changes[0], "listener %s is removed", result.TheSubject)
 	case c.ExplainUnmet(r, match.RefOfRoutes(l.chains[0].config, l.at.File)):

@@ -40,7 +40,7 @@ func (m domainMove) canLose(was, now *node) bool {
 
 // followDomain reports the requests for a domain that its old virtual host served, and that its new one loses.
 func (c *chainComparison) followDomain(domain string, m domainMove) error {
-	leavesPassthrough := c.Generated && !m.isListed // as the names of every new Service do
+	leavesPassthrough := c.IsGenerated() && !m.isListed // as the names of every new Service do
 	if c.followedDomains[m] || leavesPassthrough || !m.canFollow() {
 		return nil
 	}

@@ -33,7 +33,7 @@ type newTarget struct {
 // It leaves out mirrors, destinations with a weight of 0 and the routes that istiod generates, so those get neither
 // dead-route nor empty-subset.
 func (c *Comparer) newTargetsOf(n *node, p match.ProxyPair, r *result.Result) (targets []newTarget) {
-	if c.AssignmentsOnly || c.Generated || !c.concerns(*n) {
+	if c.AssignmentsOnly || c.IsGenerated() || !c.concerns(*n) {
 		return nil
 	}
 	for _, child := range n.children() {

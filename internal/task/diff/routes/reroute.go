@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/internal/traffic/route"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // reroute reports the requests of a virtual host that another route takes afterwards, or none, because routes were added,
@@ -122,9 +123,17 @@ func actionOf(n *node) string {
 }
 
 // destinationChange says from what to what the action of a route changes, or is empty if only weights do.
-func destinationChange(was, now *node) string {
+// If its requests are no longer traced, it says why instead.
+func (c *Comparer) destinationChange(was, now *node, traffic []diff.Traffic) string {
 	if actionOf(was) == actionOf(now) {
 		return ""
+	}
+
+	for _, u := range slices.Backward(c.Untraced) {
+		isIt := func(s simulate.ClusterShare) bool { return s.Name == u.Cluster }
+		if slices.ContainsFunc(traffic, func(t diff.Traffic) bool { return slices.ContainsFunc(t.After.Clusters, isIt) }) {
+			return u.Text
+		}
 	}
 	return actionOf(was) + " -> " + actionOf(now)
 }
@@ -195,7 +204,6 @@ func (c *chainComparison) handOver(was, now node, h route.Handover) (*result.Res
 		r.WholeEdit = true
 		change.Text = "takes requests from route " + displayNames(&was)
 		r.TakenFrom = displayNames(&was)
-		r.Destinations = destinationChange(&was, &now)
 		after = withFraction(now)
 		if was.route().GetMatch().GetSafeRegex() != nil || now.route().GetMatch().GetSafeRegex() != nil {
 			change.Text = "may take requests from route " + displayNames(&was) // not every expression can be compared
@@ -226,6 +234,7 @@ func (c *chainComparison) handOver(was, now node, h route.Handover) (*result.Res
 		return r, nil
 	}
 
+	r.Destinations = c.destinationChange(&was, &now, r.Traffic)
 	for _, d := range c.effectiveDifferences(was, now) {
 		other := measure.ChangeOf(c.Comparison, diff.Route, &d, was.at, now.at)
 		other.Text = fmt.Sprintf("%s differs for the requests that it takes from route %s", other.Field, displayNames(&was))

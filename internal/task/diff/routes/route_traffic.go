@@ -68,7 +68,7 @@ func (c *chainComparison) addTraffic(r *result.Result, was, now node) error {
 	}
 
 	c.qualifyTraffic(r, &was, after)
-	r.Destinations = destinationChange(&was, &now)
+	r.Destinations = c.destinationChange(&was, &now, r.Traffic)
 	c.reviewRename(r)
 	c.failUnknownClusters(r, before, after)
 	measure.ReviewUpstreams(r, c.proxies.Old.Deployment, c.proxies.New.Deployment)
@@ -161,6 +161,10 @@ func (c *chainComparison) checkClusters(was, now node) error {
 		return nil // an old error hides the shares, but the change is in other clusters
 	}
 
+	if grouping.Every(traffic, c.becomesTraced) {
+		return nil
+	}
+
 	edited, isServed := c.servedEdits(targets)
 	if isServed && len(edited) == 0 && !slices.ContainsFunc(traffic, result.FailsMore) {
 		return nil // hosts that only one side shows are no shift
@@ -176,6 +180,9 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	c.qualifyTraffic(r, &was, now.Flow)
 	if i := slices.IndexFunc(targets, func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster) == nil }); i >= 0 {
 		r.Edit = c.proxies.New.RemovalOf(targets[i].Cluster)
+		if loss := c.Caller.Removal(targets[i].Cluster); loss != nil {
+			r.Edit, r.Doubt = match.EditOfRemoval(loss), loss.Check
+		}
 	}
 	r.SubsetShift = c.regroupedShare(targets, traffic)
 	isAggregate := func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster).IsAggregate() }
@@ -185,6 +192,13 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	c.affected[key].result = r
 	c.Add(r)
 	return c.showKeptHosts(r, now.Flow)
+}
+
+// becomesTraced reports whether the Service of an unchanged route moves into the input, and serves its requests.
+func (c *chainComparison) becomesTraced(t diff.Traffic) bool {
+	wasOutside := func(s simulate.ClusterShare) bool { return slices.Contains(c.Old.OutsideClusters, s.Name) }
+	getsWorse := !result.IsAccepted(&t) || t.Unavailable.Delta > result.Negligible || t.After.Untraced > t.Before.Untraced
+	return !getsWorse && slices.ContainsFunc(t.Before.Clusters, wasOutside)
 }
 
 // isAffectedByClusters reports whether a target's subset may have changed, or its cluster is known to be added or removed.

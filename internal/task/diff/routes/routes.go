@@ -70,7 +70,7 @@ func (c *Comparer) compareChains(p match.ProxyPair, was, now *chain, selectedByN
 // compareVersions fills in the result for a node that both sides have. order is the change in the order of its routes, if any.
 func (c *chainComparison) compareVersions(r *result.Result, was, now node, order []diff.Change) error {
 	r.Settings = settingKinds(was.Settings, now.Settings)
-	described := append(changes(was.Settings, now.Settings), order...)
+	described := append(c.changes(was.Settings, now.Settings), order...)
 	settings := c.settingChanges(was, now)
 	if len(described)+len(settings) == 0 {
 		settings = c.hiddenDestinationChanges(was, now)
@@ -139,7 +139,7 @@ func (c *Comparer) reroutedEffect() diff.Effect {
 // Chains that share their routes skip a virtual host for which the first added nothing. A check that depends on more of the
 // listener than its HTTP filters, or that changes an earlier result, must therefore count in activity.
 func (c *chainComparison) compare(was, now node) error {
-	if !c.concerns(was, now) {
+	if !c.concerns(was, now) || c.LeavesWithService(cmp.Or(now.virtualHost(), was.virtualHost()).GetName()) {
 		return nil
 	}
 	if now.Node != nil && now.Flow != nil && c.ComparesAll() {
@@ -174,6 +174,10 @@ func (c *chainComparison) compareOwn(was, now node, children []nodePair, order [
 	if now.Node == nil {
 		either = was
 	}
+	if c.LeavesWithService(either.Path) {
+		return nil
+	}
+
 	r := either.newResult(was.at.File, now.at.File)
 	rerouted := c.reroutedEffect()
 
@@ -183,7 +187,7 @@ func (c *chainComparison) compareOwn(was, now node, children []nodePair, order [
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	case either.Flow == nil:
-		for _, change := range changes(cmp.Or(was.Node, &route.Node{}).Settings, cmp.Or(now.Node, &route.Node{}).Settings) {
+		for _, change := range c.changes(cmp.Or(was.Node, &route.Node{}).Settings, cmp.Or(now.Node, &route.Node{}).Settings) {
 			change.Effect = rerouted
 			r.Changes = append(r.Changes, c.Located(change, was.at, now.at))
 		}
@@ -221,9 +225,10 @@ func (c *chainComparison) reviewUnknownClusters(r *result.Result, added node) {
 		if t.Cluster != "" && p.Lacks(t.Cluster) {
 			problem := fmt.Sprintf(": the new route sends requests to the unknown cluster %q", t.Cluster)
 			c.Notef("cluster-missing", "%s%s", r.Name, problem)
-			reason := result.NewReason(result.ReasonUnknownCluster, r.Name, r.Changes[0], result.TheSubject+problem)
-			reason.Cluster = t.Cluster
-			r.AddReason(reason.ForReview("its name is right").CausedBy(r.Edit))
+			if !slices.Contains(c.Old.OutsideClusters, t.Cluster) { // routes that lead there already show that it exists
+				reason := result.NewReason(result.ReasonUnknownCluster, r.Name, r.Changes[0], result.TheSubject+problem)
+				r.AddReason(reason.ForReview("its name is right").CausedBy(r.Edit))
+			}
 		}
 	}
 }
@@ -312,7 +317,7 @@ func settingKinds(was, now route.Settings) map[string]route.SettingKind {
 }
 
 // changes lists the settings that differ.
-func changes(was, now route.Settings) (changes []diff.Change) {
+func (c *Comparer) changes(was, now route.Settings) (changes []diff.Change) {
 	for _, field := range slices.Sorted(maps.Keys(settingKinds(was, now))) {
 		if was[field] == now[field] {
 			continue
@@ -320,6 +325,9 @@ func changes(was, now route.Settings) (changes []diff.Change) {
 		change := diff.Change{Kind: diff.Route, Field: field}
 		if was[field].Text != now[field].Text {
 			change.Old, change.New = protodiff.Excerpts(was[field].Text, now[field].Text)
+		}
+		if c.AssignmentsOnly && field == "domains" && c.Caller.IsRoutineDomain(change.Old) { // checkDomains does not run then
+			continue
 		}
 		changes = append(changes, change)
 	}

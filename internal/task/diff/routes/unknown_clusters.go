@@ -31,7 +31,7 @@ func (c *chainComparison) failUnknownClusters(r *result.Result, was, now *route.
 
 		message := fmt.Sprintf("%s now sends requests to cluster %s, which no file defines", result.TheSubject, t.Cluster)
 		reason := result.NewReason(result.ReasonUnknownCluster, r.Name, r.Changes[0], message).CausedBy(r.Edit)
-		reason.Cluster, reason.Display.Advice = t.Cluster, "correct the name, or approve this if only the server has that cluster"
+		reason.Display.Advice = "correct the name, or approve this if only the server has that cluster"
 		r.AddReason(reason)
 	}
 }
