@@ -23,7 +23,7 @@ type Comparer struct {
 	// These are set if there is a Checkout.
 	advisor        *rendering.Advisor
 	needsRendering map[string]bool // the changed files that belong to a chart or kustomization without a rendering
-	unrendered     map[string]bool // the paths of those charts and kustomizations, if they have a reason
+	unrendered     map[string]bool // the paths of those charts and kustomizations, if their reason is sure to be shown
 	unread         []string        // the changed files that were not read as configuration
 }
 

@@ -49,11 +49,11 @@ func (c *Comparer) compareMeshObjects(before, after []*meshObject) {
 	}
 }
 
-// addUnevaluated adds the review of a text or an object. The mesh objects in a chart's templates are one edit, which needs no
-// review of its own if the chart has a reason to be rendered.
+// addUnevaluated adds the review of a text or an object. Among the remaining files, the mesh objects in a chart's templates are
+// one edit, which needs no review of its own if the chart has a reason to be rendered.
 func (c *Comparer) addUnevaluated(r *result.Result) {
 	dir, _, isTemplate := strings.Cut("./"+r.Name, "/templates/")
-	if isTemplate && r.ChangesMeshObjects() && !rendering.IsName(r.Name) {
+	if isTemplate && r.ChangesMeshObjects() && !rendering.IsName(r.Name) && !c.FilesArePositions {
 		chart := path.Clean(dir)
 		if c.unrendered[chart] {
 			return
