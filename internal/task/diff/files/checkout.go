@@ -16,7 +16,6 @@ import (
 	"github.com/edsctl/edsctl/internal/project/kustomize"
 	"github.com/edsctl/edsctl/internal/project/rendering"
 	"github.com/edsctl/edsctl/internal/project/workspace"
-	"github.com/edsctl/edsctl/internal/task/diff/match"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 	"github.com/edsctl/edsctl/internal/task/diff/side"
 	"github.com/edsctl/edsctl/internal/text/k8s"
@@ -175,16 +174,8 @@ func (c *Comparer) reportUnrendered(u *unrendered) {
 	u.first.Text = "not rendered: " + phrase.List(u.files, phrase.Few)
 	r := u.first.ReviewWith(u.Path, message, "it renders what you intend, or compare that with "+how, "to compare it, add "+how)
 	r.NewFile = u.first.File
-	c.unrendered[u.Path] = !c.mayBeFiltered(u.first.File)
+	c.unrendered[u.Path] = !c.Old.Unnamed[u.first.File] && !c.New.Unnamed[u.first.File]
 	c.Add(r)
-}
-
-// mayBeFiltered reports whether the user's arguments may leave the reasons at a file out of the report.
-func (c *Comparer) mayBeFiltered(name string) bool {
-	if c.Old.Unnamed[name] || c.New.Unnamed[name] {
-		return true
-	}
-	return c.Kept != (match.Subject{}) && evaluatedFiles(slices.Concat(c.Old.Files, c.New.Files))[workspace.AbsPath(name)]
 }
 
 // reviewValues reports the changed values that reach a chart through a HelmRelease or an Application. It returns the

@@ -282,6 +282,8 @@ func (s *subject) narrowFile(r *result.Result) bool {
 	concerns := func(kind, file string) bool {
 		file = cmp.Or(file, r.NewFile, r.OldFile)
 		switch {
+		case kind == result.ReasonUnrendered: // its place is only the first changed file of a chart or kustomization
+			return true
 		case isReferenced && !input.HasExtension(file): // a manifest is referenced by its keys
 			return s.mentions(path.Base(file))
 		case kind == result.ReasonRejected && s.files[file]:
