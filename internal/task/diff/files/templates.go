@@ -96,9 +96,7 @@ func (t *template) showsSample(file string, line int, value string) bool {
 // dropShares removes the figures that were computed from a sample, which a reviewer would take for real ones. That more requests
 // may fail is still worth saying.
 func dropShares(r *result.Result) {
-	r.Reasons = slices.DeleteFunc(r.Reasons, func(reason result.Reason) bool {
-		return reason.Kind == result.ReasonLoad || reason.Kind == result.ReasonWarmUp || reason.Kind == result.ReasonReplacement
-	})
+	r.RestsOnSample = true
 	findsNoHost := func(t diff.Traffic) bool { return t.Unavailable.Delta > result.Negligible }
 	if slices.ContainsFunc(r.Traffic, findsNoHost) {
 		r.AskReview(result.ReasonFailures, r.FirstComputedChange(), "more requests of "+result.TheSubject+" may find no endpoint", r.Doubt)

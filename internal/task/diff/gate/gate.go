@@ -72,10 +72,7 @@ func Judge(report *result.Report, p Policy) *Verdict {
 
 // judgeResult returns the largest shift of a result and all of its reasons.
 func judgeResult(r *result.Result, p Policy) (largest float64, reasons []result.Reason) {
-	reasons = slices.Clone(r.Reasons)
-	if p.MaxLoad == nil && p.MaxShift != nil { // their return is judged as a shift
-		reasons = slices.DeleteFunc(reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonUnhealthyMark })
-	}
+	reasons = grouping.Where(r.Reasons, func(reason result.Reason) bool { return applies(reason, r, p) })
 	for i := range r.SettledTraffic() {
 		moved, own := judgeTraffic(r, &r.SettledTraffic()[i], p)
 		largest = max(largest, moved)
@@ -101,6 +98,17 @@ func judgeResult(r *result.Result, p Policy) (largest float64, reasons []result.
 		reasons[i].Assignment = result.ShellWord(r.Assignment)
 	}
 	return largest, reasons
+}
+
+// applies reports whether a policy judges a reason that the comparison has recorded.
+func applies(reason result.Reason, r *result.Result, p Policy) bool {
+	switch reason.Kind {
+	case result.ReasonUnhealthyMark: // with only a limit on the shift, the hosts' return is judged as one
+		return p.MaxLoad != nil || p.MaxShift == nil
+	case result.ReasonLoad, result.ReasonWarmUp, result.ReasonReplacement:
+		return !r.RestsOnSample
+	}
+	return true
 }
 
 // isSharedByTwins reports whether the result's assignment has a reason under every other cluster too.

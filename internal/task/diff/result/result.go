@@ -64,6 +64,8 @@ type circumstances struct {
 	ReviewedShift *ShiftReview    `json:"-"`
 	SubsetHarm    *SubsetHarm     `json:"-"` // the worst harm to requests that select a subset, or nil
 	Failover      *MemberFailover `json:"-"` // nil unless other members take over the failing requests
+	// RestsOnSample is set if the figures were computed from a placeholder's sample, so that no limit applies to them.
+	RestsOnSample bool
 	// Doubt is set if the result rests on a guess, and so cannot fail the gate. It completes the words "check that".
 	Doubt string
 	wording
