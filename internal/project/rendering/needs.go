@@ -183,7 +183,8 @@ func (a *Advisor) strandedFiles(was, now effects) (files []string) {
 func (a *Advisor) lostOverrides(was, now effects) (files []string) {
 	for key, overrides := range was.replacedBy {
 		differs := func(override string) bool {
-			return !bytes.Equal(a.before.catalog.read(override), a.after.catalog.read(key.file))
+			text := a.before.catalog.read(override) // empty if it cannot be read
+			return len(text) == 0 || !bytes.Equal(text, a.after.catalog.read(key.file))
 		}
 		if now.deployed[key] && now.replacedBy[key] == nil {
 			files = append(files, grouping.Where(overrides, differs)...)
