@@ -41,6 +41,10 @@ func (p *Pair) Removal(name string) *Loss {
 		return nil
 	}
 	gone, c := p.removed[i], p.changedCluster
+	if gone.hasListener(name) && p.now.has(name) { // another Service has it too
+		return nil
+	}
+
 	was := p.Old.translation.cluster.serviceFor(gone.Host)
 	if was == nil || was.source == nil {
 		return nil

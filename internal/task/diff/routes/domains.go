@@ -117,13 +117,9 @@ func (c *chainComparison) targetSwitches(was, now node, hosts []nodePair) (switc
 func (c *chainComparison) judgeSwitch(r *result.Result, s hostSwitch) error {
 	domain, from, to := s.name, s.from, s.to
 	change := diff.Change{Kind: diff.Route, Field: "domains", Old: domain, Effect: diff.Computed}
-	move := domainMove{from: from.Old, to: to.New, isListed: s.isListed, isTarget: s.isTarget}
 	switch {
 	case c.LeavesWithService(domain):
-		if to.New == nil || refusesInstead(from.Old, to.New) {
-			return nil
-		}
-		return c.followDomain(domain, move)
+		return nil
 	case !servesRequests(from.Old):
 		if !s.isListed || to.New == nil || !servesRequests(to.New) {
 			return nil
@@ -144,6 +140,7 @@ func (c *chainComparison) judgeSwitch(r *result.Result, s hostSwitch) error {
 		change.Effect, change.Text = diff.NotComputed, fmt.Sprintf("requests for %s go from virtual host %s to %s",
 			domain, from.Old.Name, to.New.Name)
 		change = c.Located(change, side.Place{}, to.New.at.Field("domains"))
+		move := domainMove{from: from.Old, to: to.New, isListed: s.isListed, isTarget: s.isTarget}
 		if err := c.followDomain(domain, move); err != nil || c.Caller.IsRoutineDomain(domain) {
 			return err
 		}
