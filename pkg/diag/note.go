@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
 // Note states an assumption or a limit of a result. In JSON it is one string.
@@ -79,13 +81,13 @@ type Advice map[Input]string
 func (n Note) Format(advice Advice) string {
 	text := n.Text
 	if n.Subject != "" {
-		text = n.Subject + ": " + text
+		text = phrase.Whole(n.Subject) + ": " + text
 	}
 	switch {
 	case n.File != "" && n.At.IsKnown():
-		text = n.File + ":" + n.At.String() + ": " + text
+		text = phrase.Whole(n.File) + ":" + n.At.String() + ": " + text
 	case n.File != "":
-		text = n.File + ": " + text
+		text = phrase.Whole(n.File) + ": " + text
 	}
 	if how := cmp.Or(advice[n.Needs], n.Advice); how != "" {
 		text += "; use " + how

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/admin/delivery"
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/lazy"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
 // ClientEntry is what a gRPC client reports about one resource.
@@ -160,7 +161,9 @@ func (f *Fact) Remedy() string {
 }
 
 // WithoutDetail returns the message without the client's own text of the error.
-func (f *Fact) WithoutDetail() string { return strings.TrimSuffix(f.Message, ": "+f.Detail) }
+func (f *Fact) WithoutDetail() string {
+	return strings.TrimSuffix(f.Message, ": "+phrase.Whole(f.Detail))
+}
 
 func describeClientFact(f *Fact, failedVersion string) string {
 	var text string
@@ -192,7 +195,7 @@ func describeClientFact(f *Fact, failedVersion string) string {
 	case f.MayBeUnconnected():
 		text += "; it may not be connected to its control plane"
 	case f.Detail != "":
-		text += ": " + f.Detail
+		text += ": " + phrase.Whole(f.Detail)
 	}
 	return text
 }

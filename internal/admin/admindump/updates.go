@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/internal/admin/delivery"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
 // The statistics of a subscription.
@@ -174,10 +175,10 @@ func (in *inspection) recordedRejection(of Subject, list string, state *ErrorSta
 	switch {
 	case held:
 		fact.Detail = Reason(state.Details)
-		fact.Message = fmt.Sprintf("the proxy rejected an update of %s and keeps the previous version: %s", of, fact.Detail)
+		fact.Message = fmt.Sprintf("the proxy rejected an update of %s and keeps the previous version: %s", of, phrase.Whole(fact.Detail))
 	case fact.Message == "":
 		fact.Detail = Reason(state.Details)
-		fact.Message = fmt.Sprintf("the proxy rejected %s: %s", of, fact.Detail)
+		fact.Message = fmt.Sprintf("the proxy rejected %s: %s", of, phrase.Whole(fact.Detail))
 	}
 }
 

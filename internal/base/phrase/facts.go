@@ -1,6 +1,9 @@
 package phrase
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // Facts divides a message into its answer and the further facts, which text reports put on lines of their own. A message separates
 // them with semicolons, so that it is one line in JSON and in logs. A semicolon in brackets or quotes separates nothing.
@@ -17,6 +20,14 @@ func Facts(message string) (answer string, further []string) {
 
 	facts = append(facts, message[start:])
 	return facts[0], facts[1:]
+}
+
+// Whole prepares a name or a client's error for a message. It quotes the text if Facts might otherwise divide it.
+func Whole(text string) string {
+	if strings.Contains(text, "; ") {
+		return strconv.Quote(text)
+	}
+	return text
 }
 
 var closers = map[byte]byte{'(': ')', '[': ']', '{': '}', '"': '"', '`': '`', '\'': '\''}

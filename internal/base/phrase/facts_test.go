@@ -5,6 +5,19 @@ import (
 	"testing"
 )
 
+func TestWholeTextIsNotDivided(t *testing.T) {
+	for text, want := range map[string]string{
+		"no such field": "rejected: no such field",
+		"unexpected character: 'a'; expected '{'": `rejected: "unexpected character: 'a'; expected '{'"`,
+		`a"; (b`: `rejected: "a\"; (b"`,
+	} {
+		answer, further := Facts("rejected: " + Whole(text) + "; read the log")
+		if answer != want || !slices.Equal(further, []string{"read the log"}) {
+			t.Errorf("%s: got %q and %q", text, answer, further)
+		}
+	}
+}
+
 func TestFacts(t *testing.T) {
 	for message, want := range map[string][]string{
 		"":                                     {""},

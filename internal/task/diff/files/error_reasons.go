@@ -88,7 +88,7 @@ func (c *Comparer) addRejection(r *result.Result, p result.FilePair, client diag
 	reason := result.NewReason(result.ReasonRejected, f.File, change, text)
 	reason.Display.Advice = f.Hint
 	if logged := f.Clients[client].Message; logged != "" && r.Same() {
-		c.Notef(CodeClientMessage, "%s reports: %s", client, phrase.ClientMessage(logged))
+		c.Notef(CodeClientMessage, "%s reports: %s", client, phrase.Whole(phrase.ClientMessage(logged)))
 	}
 	if level == result.Review {
 		reason = reason.ForReview(result.CheckProxiesAccept)

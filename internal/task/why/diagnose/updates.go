@@ -258,7 +258,7 @@ func (d *diagnosis) addReason(p *proxy, c *comparison, r *drift.Reason) error {
 		if r.Kind == admindump.OfListener && d.find(p.Name, r.Kind, r.Subject, rejected) == nil {
 			d.add(Cause{
 				Code: rejected, Effect: NotApplied, Subject: r.Subject, kind: r.Kind, stage: atRejection, proxy: p.Name, reason: r.Detail,
-				Message: fmt.Sprintf("the proxy rejected %s: %s", keyOf(r).Subject, cmp.Or(r.Rejection.Message, r.Detail)),
+				Message: fmt.Sprintf("the proxy rejected %s: %s", keyOf(r).Subject, cmp.Or(r.Rejection.Message, phrase.Whole(r.Detail))),
 				Fix:     fixRejected, Evidence: p.evidenceOf(r.Evidence),
 			})
 		}

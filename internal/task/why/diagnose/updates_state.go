@@ -225,7 +225,7 @@ func (p *proxy) describeRejection(c *Cause, f *admindump.Fact) {
 	c.stage = atRejection
 	c.Fix = fixRejected
 	c.reason = f.Detail
-	c.Message = fmt.Sprintf("%s rejected %s: %s", clientNoun(p.client), f.Resource(), f.Detail)
+	c.Message = fmt.Sprintf("%s rejected %s: %s", clientNoun(p.client), f.Resource(), phrase.Whole(f.Detail))
 	if f.Kind == admindump.OfListener && p.ShowsListeners && !p.hasListener(f.Name) {
 		c.Effect = Failing
 	}
