@@ -195,8 +195,8 @@ func (o *convertOptions) noteIgnoredWeights(env *console.Process, in []convert.I
 		}
 	}
 	if len(names) > 0 {
-		console.PrintLine(env.Stderr, "note: Envoy ignores the locality weights of %s; to use them, add %s to the new cluster",
-			phrase.Names(names), remedy.DefaultLocalityWeights)
+		console.PrintFacts(env.Stderr, "note: Envoy ignores the locality weights of "+phrase.Names(names),
+			"to use them, add "+remedy.DefaultLocalityWeights+" to the new cluster")
 	}
 }
 
@@ -264,7 +264,7 @@ func unreadableHint(file string, in []convert.Input) string {
 			}
 		}
 	}
-	return "run 'edsctl validate' for details; 'edsctl validate --fix' repairs some values"
+	return "run 'edsctl validate' for details, or 'edsctl validate --fix' to repair some values"
 }
 
 // report lists what is lost, which is refused unless it was allowed.
@@ -286,11 +286,15 @@ const shapeHint = "binary input does not state its type; try --input-shape clust
 
 // printLosses names what the target does not support, and tells whether that is a reason not to write.
 func printLosses(env *console.Process, losses []convert.Loss, drop bool) (refused bool) {
-	word := "cannot be converted"
-	if drop {
-		word = "dropped"
-	}
 	for _, l := range losses {
+		word := "cannot be converted"
+		switch {
+		case drop && l.IsWritten:
+			word = "written anyway"
+		case drop:
+			word = "dropped"
+		}
+
 		place := ""
 		if l.File != "" {
 			place = l.File + ": "
@@ -306,7 +310,11 @@ func printLosses(env *console.Process, losses []convert.Loss, drop bool) (refuse
 	}
 	refused = len(losses) > 0 && !drop
 	if refused {
-		fmt.Fprintln(env.Stderr, "hint: use --drop-unsupported to drop these fields")
+		advice := "drop these fields"
+		if slices.ContainsFunc(losses, func(l convert.Loss) bool { return l.IsWritten }) {
+			advice = "convert it anyway"
+		}
+		fmt.Fprintln(env.Stderr, "hint: use --drop-unsupported to "+advice)
 	}
 	return refused
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// Loss is a part of the input that is missing from the output.
+// Loss is a part of the input that is missing from the output, or means something else there.
 type Loss struct {
 	File     string
 	Resource string    // name of the assignment; empty for what is around them
@@ -26,6 +26,8 @@ type Loss struct {
 	Span     diag.Span // of it; unknown for binary
 	Message  string
 	Field    protowire.Number // of an unknown field of binary protobuf
+
+	IsWritten bool // the output has the value, but Envoy does not read it as it was meant
 }
 
 // pruner takes out of a message what the target does not support, and lists it.
@@ -217,10 +219,14 @@ func (p *pruner) numbers(m proto.Message, path diag.Path) {
 }
 
 func (p *pruner) number(f float64, path diag.Path) {
+	loss := Loss{Path: slices.Clone(path), IsWritten: true}
 	switch {
 	case math.IsNaN(f) || math.IsInf(f, 0):
-		p.lose(path, "JSON and YAML cannot represent %v", f)
+		loss.Message = fmt.Sprintf("JSON and YAML cannot represent %v", f)
 	case p.yaml && f != float64(int32(f)):
-		p.lose(path, "Envoy reads the number %s as a string in YAML", literal.NumberText(f))
+		loss.Message = fmt.Sprintf("Envoy reads the number %s as a string in YAML", literal.NumberText(f))
+	default:
+		return
 	}
+	p.losses = append(p.losses, loss)
 }
