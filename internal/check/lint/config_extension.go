@@ -55,7 +55,7 @@ func (k configCheck) constraints(m proto.Message, at diag.Path) {
 
 		words := v.words()
 		if v.message.Name() == "PreviousPrioritiesConfig" { // still a warning, because the policy may never retry
-			words += "; Envoy crashes at the first request that this policy may retry"
+			words += ", so Envoy crashes at the first request that this policy may retry"
 		}
 		k.reject(problemf("config-constraint", at.Join(v.path), "%s", words), "Proto constraint validation failed ("+v.chain+")")
 	}

@@ -134,7 +134,7 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	if r.isTCP { // with the labels in the message, a template's samples cause no finding
 		p.Message = fmt.Sprintf("cluster %q has no usable host for connections with %s, so the TCP proxy closes them", name, cmp.Or(route.SubsetName(criteria), "no metadata_match"))
 		if names := subsetNames(target, r.c.EnvoyVersion); len(criteria) > 0 && len(names) > 0 {
-			p.Message += "; its hosts have " + phrase.List(names, phrase.Many)
+			p.Message += " (its hosts have " + phrase.List(names, phrase.Many) + ")"
 		}
 	}
 	balancing := policy.ForEnvoy(target.Cluster.Message, r.c.EnvoyVersion)

@@ -264,10 +264,13 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 		}
 		p = r.undefinedCluster(rule, name, at)
 		p.MayReject = r.validated && !r.lenient && !r.c.onlyGRPC()
+		if b := r.c.nearestBootstrap(); b == nil || b.HasCDS {
+			p.Message += " by CDS"
+		}
 		if p.MayReject {
-			p.Message += " by CDS, so Envoy rejects all these routes"
+			p.Message += ", so Envoy rejects all these routes"
 		} else {
-			p.Message += " by CDS, so traffic to it fails"
+			p.Message += ", so traffic to it fails"
 		}
 		if r.c.nearestBootstrap() == nil {
 			p.Message += " unless the bootstrap defines it"

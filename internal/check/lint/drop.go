@@ -25,7 +25,7 @@ func dropChecks(c *Context, report func(diag.Problem)) {
 	if len(drops) > 1 {
 		report(diag.Problem{
 			Rule: "drop-overloads-multiple", Path: root.Index(1),
-			Message: fmt.Sprintf("Envoy supports one drop_overloads category; found %d", len(drops)),
+			Message: fmt.Sprintf("Envoy supports one drop_overloads category, but the assignment has %d", len(drops)),
 			Hint:    "gRPC applies all categories (--client grpc)",
 			Envoy:   EnvoySays(fmt.Sprintf("Cluster drop_overloads config has %d categories. Envoy only support one.", len(drops))),
 		})

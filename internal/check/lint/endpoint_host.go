@@ -95,7 +95,7 @@ func (w *walk) healthCheckSays(text string) diag.Override {
 // fields reports fields of the endpoint without effect, or with another than it seems.
 func (w *walk) fields() {
 	if w.end.GetEndpoint().GetHostname() != "" && !w.dns {
-		w.advise("hostname-in-eds", "endpoint.hostname", "a hostname is not resolved: it is for host rewriting, SNI and health checks; names belong in a STRICT_DNS cluster")
+		w.advise("hostname-in-eds", "endpoint.hostname", "a hostname is only for host rewriting, SNI and health checks, so a name to resolve needs a STRICT_DNS cluster")
 	}
 	if w.end.GetEndpoint().GetObservabilityName() != "" && w.c.EnvoyVersion >= 39 { // an unknown field before
 		w.advise("observability-name", "endpoint.observability_name", "observability_name is used by Envoy 1.39 and later, in EDS and STATIC clusters")

@@ -77,7 +77,7 @@ func percents(c *Context, m *clusterv3.Cluster, report func(diag.Problem)) {
 		case whole == 0:
 			message += ", " + zero
 			if *value < 1 {
-				message += fmt.Sprintf(": percentages range from 0 to 100; did you mean %g?", *value*100)
+				message += fmt.Sprintf(" (did you mean %g, on a scale from 0 to 100?)", *value*100)
 			}
 		case *value == math.Trunc(*value):
 			message += " in Envoy's arithmetic"

@@ -150,7 +150,7 @@ func (d *delivery) count() {
 		hint = "make the server return only the assignment that the request's resource_names asks for"
 	}
 	d.report(diag.Problem{Rule: "eds-resource-count", Path: root(), Envoy: EnvoySays(d.wrongCount()),
-		Message: fmt.Sprintf("an EDS file or REST response must contain exactly one assignment; found %d", d.r.Count),
+		Message: fmt.Sprintf("an EDS file or REST response must contain exactly one assignment, but this one has %d", d.r.Count),
 		Hint:    hint})
 }
 

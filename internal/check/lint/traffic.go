@@ -141,7 +141,7 @@ func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 			percent = 100 * usable / of
 		}
 		if w.c.Cluster == nil && !w.c.Resource.Shows().Has(eds.ShowsPolicy) {
-			w.report(problemf(rulePanicUnknown, nil, "only %d of the %d hosts of priority %d are usable; whether the others get traffic depends on the panic threshold, which /clusters does not show", usable, c.Hosts, p))
+			w.report(problemf(rulePanicUnknown, nil, "only %d of the %d hosts of priority %d are usable, and /clusters does not show the panic threshold that decides whether the others get traffic", usable, c.Hosts, p))
 			continue
 		}
 
@@ -268,7 +268,7 @@ func (w *walk) draining(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 	isDraining := func(h corev3.HealthStatus) bool { return h == corev3.HealthStatus_DRAINING }
 	w.report(diag.Problem{
 		Rule: "draining-excluded", Path: groupPath(firstOf(w.c.Resource.Assignment, uint32(priority), isDraining)),
-		Message: "DRAINING endpoints do not count in the health percentage of their priority; as UNHEALTHY they would lower it and change the loads",
+		Message: "DRAINING endpoints do not count in the health percentage of their priority, so the loads would differ if they were UNHEALTHY",
 	})
 }
 

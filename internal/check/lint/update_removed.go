@@ -40,7 +40,7 @@ func doubledHostProblem(host hostload.Leftover, path diag.Path) diag.Problem {
 
 	return diag.Problem{
 		Rule: keptHostRule, Path: path,
-		Message: fmt.Sprintf("endpoint %s %s; that copy ignores a drain while its health checks pass (ignore_health_on_host_removal is not set)", host.Address, change),
+		Message: fmt.Sprintf("endpoint %s %s, and that copy ignores a drain while its health checks pass (ignore_health_on_host_removal is not set)", host.Address, change),
 		Hint:    "set ignore_health_on_host_removal in the cluster, or restart Envoy after this update",
 		Envoy:   diag.Override{Effect: new(diag.Ignore)},
 	}

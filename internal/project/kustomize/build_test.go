@@ -175,7 +175,7 @@ func TestProblems(t *testing.T) {
 		"components: [../base]":                      "top/kustomization.yaml:1: the directory has no Component",
 		"patches: [{path: p.yaml}]":                  "top/p.yaml:1: the patch of ConfigMap m matches no object",
 
-		"resource: [../base]":                                `top/kustomization.yaml:1: a kustomization has no field "resource"; did you mean "resources"?`,
+		"resource: [../base]":                                `top/kustomization.yaml:1: a kustomization has no field "resource" (did you mean "resources"?)`,
 		"patches:\n- target: {apiVersion: v1}":               `top/kustomization.yaml:2: target has no field "apiVersion"`,
 		"patches: [p.yaml]":                                  `top/kustomization.yaml:1: an entry of patches must be a mapping, such as "path: p.yaml"`,
 		"patches: [{}]":                                      "top/kustomization.yaml:1: the entry has neither a path nor a patch",
@@ -218,7 +218,7 @@ func TestOnlyCertainRefusalsAreInvalid(t *testing.T) {
 		"commonAnnotations: {a: 0x1p-2}":      "",
 		"replicas: [{count: COUNT}]":          "",
 
-		own + misspelt: `the entry of replicas for "envoj" matches no Deployment or StatefulSet; did you mean "envoy"?`,
+		own + misspelt: `the entry of replicas for "envoj" matches no Deployment or StatefulSet (did you mean "envoy"?)`,
 		own + "namePrefix: a-\nreplicas: [{name: a-envoy}]":             "",
 		own + "replicas: [{name: '${NAME}'}]":                           "",
 		own + misspelt + "generators: ['{kind: ksops}']":                "",
@@ -232,7 +232,7 @@ func TestOnlyCertainRefusalsAreInvalid(t *testing.T) {
 			"patches: [{options: {allowNameChange: true}, patch: '{apiVersion: apps/v1, kind: Deployment, metadata: {name: envoy}}'}]": "",
 
 		own + patch("v1", "Service", "name: front"):                       "",
-		own + patch("v1", "Service", "name: fronts"):                      `the patch of Service fronts matches no object; did you mean "front"?`,
+		own + patch("v1", "Service", "name: fronts"):                      `the patch of Service fronts matches no object (did you mean "front"?)`,
 		own + patch("v1", "Deployment", "name: envoy"):                    "the patch of Deployment envoy has another apiVersion than that object",
 		own + patch("apps/v1", "Deployment", "name: envoy, namespace: a"): "the patch of Deployment a/envoy has another namespace than that object",
 	} {

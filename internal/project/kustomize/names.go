@@ -154,7 +154,7 @@ func (all *names) where(isWanted func(objectName) bool) (found []string) {
 
 func suggestion(written string, known []string) string {
 	if meant, isNear := diag.Nearest(written, known); isNear {
-		return fmt.Sprintf("; did you mean %q?", meant)
+		return fmt.Sprintf(" (did you mean %q?)", meant)
 	}
 	return ""
 }

@@ -23,22 +23,33 @@ func (v *Validation) forToday() *Validation {
 // closingVerdict says what a client does with the input. It is empty if todaysRefusals says so.
 func (v *Validation) closingVerdict(client diag.Client) layout.Spans {
 	today := v.forToday()
-	if v.validityByAPI() != "" && today.refusal(client) != "" {
-		return v.outage(client)
+	var tally layout.Spans
+	if v.validityByAPI() == "" || today.refusal(client) == "" {
+		tally = today.tally(client, v.Count(diag.Error) > 0)
 	}
-	return joinSentences(today.tally(client, v.Count(diag.Error) > 0), v.outage(client))
+
+	switch outage := v.outage(client); {
+	case outage == "":
+		return tally
+	case isBlank(tally) || today.countVerdicts(client, diag.NotApplicable) == today.countFor(client):
+		return layout.Plain(report.ClientTitle(client.String()) + " " + outage)
+	case today.refusal(client) == "":
+		return append(tally, layout.Span{Text: " but " + outage})
+	default:
+		return append(tally, layout.Span{Text: " and " + outage})
+	}
 }
 
-// validitySentence says that the input passes by another API than that of today's clients. For any other input, it returns "".
-func (v *Validation) validitySentence() string {
+// validityClause says that the input passes by another API than that of today's clients. For any other input, it returns "".
+func (v *Validation) validityClause() string {
 	validity := v.validityByAPI()
 	switch {
 	case validity == "":
 		return ""
 	case len(v.Resources) == 1 && !v.hasParts():
-		return "It is " + validity + "."
+		return "It is " + validity
 	}
-	return "The input is " + validity + "."
+	return "The input is " + validity
 }
 
 // todaysRefusals has a sentence for each client that refuses an input which passes only by another API.

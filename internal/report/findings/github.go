@@ -45,7 +45,7 @@ func validationGitHub(w io.Writer, v *Validation, o layout.Options) error {
 	}
 	if logged > 0 || !o.Quiet {
 		omitted := omissions{otherClients: otherClients, namesOthers: true, inputs: o.IsIncomplete()}
-		for _, text := range v.ending(findings, omitted, o) {
+		for _, text := range v.ending(omitted, o) {
 			_, _ = fmt.Fprintln(out, text)
 		}
 	}

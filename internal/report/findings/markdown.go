@@ -20,7 +20,7 @@ func validationMarkdown(w io.Writer, v *Validation, o layout.Options) error {
 	sortBySeverity(findings)
 	var b strings.Builder
 	head := []layout.Block{layout.Heading{Title: "edsctl validate"}}
-	ending := v.ending(findings, omitted, o)
+	ending := v.ending(omitted, o)
 	last := len(ending) - 1
 	for _, text := range slices.Concat(ending[last:], ending[:last]) { // a comment is read from the top
 		head = append(head, layout.Paragraph{Text: text})

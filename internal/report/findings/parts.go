@@ -128,13 +128,13 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 		delete(byVerdict, diag.NotApplicable)
 	}
 
-	lead, end := title+" ", ""
+	lead := title + " "
 	if hasErrors && len(byVerdict) == 0 {
 		lead += "still "
 	}
 	say := func(verdict diag.VerdictKind, object string) {
 		text = append(text, layout.Span{Text: lead}, report.VerdictSpan(verdict), layout.Span{Text: " " + object})
-		lead, end = ", and ", "."
+		lead = " and "
 	}
 	for _, verdict := range []diag.VerdictKind{diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {
 		if counts, found := byVerdict[verdict]; found {
@@ -143,12 +143,15 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 	}
 	if counts, found := byVerdict[needsOverride]; found {
 		text = append(text, layout.Span{Text: lead + "does not start with " + v.nameBootstraps(counts) + " alone"})
-		lead, end = ", and ", "."
+		lead = " and "
 	}
 
 	// After a rejected response, the rest is of little use: clusters without hosts, or routes without clusters.
 	// The report on a recording has parts only after such a response.
 	if acceptsRest && len(v.affectedBySiblings(client)) == 0 && v.past == nil {
+		if len(text) > 0 {
+			lead = " but "
+		}
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 		if v.needsXDS(client, hasErrors) {
 			condition := " over xDS"
@@ -158,7 +161,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 			text = append(text, layout.Span{Text: condition})
 		}
 	}
-	return append(text, layout.Span{Text: end})
+	return text
 }
 
 func (v *Validation) nameBootstraps(counts coverage.Counts) string {

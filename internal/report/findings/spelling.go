@@ -13,7 +13,7 @@ func isAboutSpelling(f *diag.Finding) bool {
 	return f.Rule == "deprecated-field" && f.Severity < diag.Error
 }
 
-// spellingLines writes one line for each field, with its first place and its count.
+// spellingLines writes the first place of each field, its count and its hint.
 func (t *findingWriter) spellingLines(findings []*diag.Finding) {
 	asNote := func(f *diag.Finding) diag.Note {
 		field := mistakeOf(f).field
@@ -28,6 +28,9 @@ func (t *findingWriter) spellingLines(findings []*diag.Finding) {
 		case len(same) > 1:
 			text += fmt.Sprintf(" (%d times)", len(same))
 		}
-		t.headline(first, layout.JoinNonEmpty("; ", text, first.Hint))
+		t.headline(first, text)
+		if first.Hint != "" {
+			t.hint("  ", first.Hint)
+		}
 	}
 }

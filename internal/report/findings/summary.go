@@ -16,7 +16,7 @@ import (
 )
 
 // ending returns the last lines of a report. The very last has the counts and the verdict, and each other fact has a line above it.
-func (v *Validation) ending(shown []*diag.Finding, omitted omissions, o layout.Options) (lines []layout.Spans) {
+func (v *Validation) ending(omitted omissions, o layout.Options) (lines []layout.Spans) {
 	facts := v.limits()
 	if !o.HasFailed() {
 		facts = append(facts, v.missingClusters())
@@ -28,27 +28,31 @@ func (v *Validation) ending(shown []*diag.Finding, omitted omissions, o layout.O
 		lines = append(lines, layout.Plain(fact))
 	}
 
-	last := []layout.Spans{layout.Plain(v.totals(omitted))}
-	if verdicts := grouping.Map(v.Clients, v.closingVerdict); len(verdicts) > 1 {
-		lines = append(lines, verdicts...)
-	} else {
-		last = append(last, verdicts...)
+	// Several verdicts do not fit in one sentence, so the last line then has only that of the run.
+	verdicts := grouping.Map(v.Clients, v.closingVerdict)
+	last := layout.Plain(v.validityClause())
+	if len(verdicts) == 1 && isBlank(last) {
+		last, verdicts = verdicts[0], nil
 	}
-	last = append(last, layout.Plain(v.validitySentence()), layout.Plain(v.conclusion(shown, o)))
+	if o.HasFailed() || o.IsIncomplete() {
+		last = v.withFailure(last)
+	}
 
-	return slices.DeleteFunc(append(lines, joinSentences(last...)), isBlank)
+	lines = append(lines, grouping.Map(verdicts, asSentence)...)
+	closing := layout.Plain(v.totals(omitted))
+	if !isBlank(last) {
+		closing = slices.Concat(closing, layout.Plain(" "), asSentence(last))
+	}
+	return slices.DeleteFunc(append(lines, closing), isBlank)
 }
 
 func isBlank(text layout.Spans) bool { return text.String() == "" }
 
-func joinSentences(sentences ...layout.Spans) (text layout.Spans) {
-	for _, sentence := range slices.DeleteFunc(sentences, isBlank) {
-		if len(text) > 0 {
-			text = append(text, layout.Span{Text: " "})
-		}
-		text = append(text, sentence...)
+func asSentence(text layout.Spans) layout.Spans {
+	if isBlank(text) {
+		return nil
 	}
-	return text
+	return append(text, layout.Span{Text: "."})
 }
 
 // missingClusters says that assignments were checked without a cluster. That is expected of a single file.
@@ -72,18 +76,15 @@ func (v *Validation) missingClusters() string {
 	return "No cluster was used (see --cluster)."
 }
 
-// conclusion keeps a report that is not clean from ending with what the clients accept. It is empty for a clean one.
-func (v *Validation) conclusion(shown []*diag.Finding, o layout.Options) string {
-	isProblem := func(f *diag.Finding) bool { return f.Severity >= diag.Warning }
+// withFailure keeps a run that fails from ending with what a client accepts.
+func (v *Validation) withFailure(verdict layout.Spans) layout.Spans {
 	switch {
-	case o.HasFailed(), o.IsIncomplete():
-		return "Validation failed."
-	case slices.ContainsFunc(shown, isProblem):
-		return "Review the findings."
-	case v.Coverage.HasStateNotes:
-		return "Review the notes."
+	case isBlank(verdict):
+		return layout.Plain("Validation failed")
+	case v.allAccepted() && v.outage(v.Clients[0]) == "":
+		return append(verdict, layout.Span{Text: ", but validation failed"})
 	}
-	return ""
+	return append(verdict, layout.Span{Text: ", and validation failed"})
 }
 
 // totals says what was checked, and what was found.
@@ -99,8 +100,8 @@ func (v *Validation) totals(omitted omissions) string {
 	return v.checked() + ": " + found + "."
 }
 
-// outage says that a client fails requests, which its acceptance alone would hide.
-func (v *Validation) outage(client diag.Client) layout.Spans {
+// outage returns a text such as "fails requests to web", which the client's acceptance alone would hide, or "".
+func (v *Validation) outage(client diag.Client) string {
 	var names []string
 	hasOutage := false
 	for i := range v.Findings {
@@ -114,14 +115,13 @@ func (v *Validation) outage(client diag.Client) layout.Spans {
 		}
 	}
 
-	title := report.ClientTitle(client.String())
 	switch {
 	case len(names) > 0:
-		return layout.Plain(fmt.Sprintf("%s fails requests to %s.", title, phrase.Names(grouping.Distinct(names))))
+		return "fails requests to " + phrase.Names(grouping.Distinct(names))
 	case hasOutage:
-		return layout.Plain(title + " fails requests.")
+		return "fails requests"
 	}
-	return nil
+	return ""
 }
 
 // howToShow names the flags that show the omitted findings.
@@ -234,7 +234,7 @@ func (v *Validation) countVerdicts(client diag.Client, kind diag.VerdictKind) (n
 	return n
 }
 
-// tally says in a sentence what a client does with the resources.
+// tally says in a clause what a client does with the resources.
 func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Spans) {
 	if v.hasParts() && v.countVerdicts(client, diag.NotApplicable) < v.countFor(client) {
 		return v.tallyParts(client, hasErrors)
@@ -260,13 +260,10 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Span
 		}
 	}
 
-	switch {
-	case len(text) > 0:
-		return append(text, layout.Span{Text: "."})
-	case v.lacksResults(client):
-		return layout.Plain("There is no result for " + title + ".")
+	if len(text) == 0 && v.lacksResults(client) {
+		return layout.Plain("There is no result for " + title)
 	}
-	return nil
+	return text
 }
 
 // needsXDS reports whether a pass holds only if a control plane sends the resources, because Envoy cannot load their file.

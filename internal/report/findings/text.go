@@ -19,7 +19,7 @@ import (
 func validationText(w io.Writer, v *Validation, o layout.Options) error {
 	t := findingWriter{TextWriter: layout.NewTextWriter(w, o), v: v}
 	findings, omitted := v.forPeople(o)
-	ending := v.ending(findings, omitted, o)
+	ending := v.ending(omitted, o)
 
 	var folded map[*diag.Finding][]*diag.Finding
 	var spellings []*diag.Finding

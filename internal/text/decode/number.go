@@ -184,7 +184,7 @@ func (d *Decoder) unusualNumber(v envoyjson.Value, n number) {
 	if n.neg {
 		sign = "-"
 	}
-	p := d.problem(v.Node, "json-lenient", "Envoy reads %s as %s%d; other readers may not", text, sign, n.abs)
+	p := d.problem(v.Node, "json-lenient", "Envoy reads %s as %s%d, but other readers may not", text, sign, n.abs)
 	suggest(&p, fmt.Sprintf("%s%d", sign, n.abs))
 	p.Misread = true
 	d.add(p)

@@ -235,7 +235,7 @@ func (d *Decoder) untypedAny(v envoyjson.Value, at document.Node) {
 // unlinkedAny skips the fields of a contrib type, or of an unknown one that is already reported.
 func (d *Decoder) unlinkedAny(v envoyjson.Value, url string, at document.Node) {
 	if name := envoyapi.MessageName(url); !d.AssignmentsOnly && envoyapi.IsContrib(name, d.EnvoyVersion) {
-		d.add(d.problem(at, "contrib-type", "type %q needs the contrib build of Envoy; its fields are not checked", name))
+		d.add(d.problem(at, "contrib-type", "type %q needs the contrib build of Envoy, so its fields are not checked", name))
 	}
 	if d.Digester != nil {
 		d.nested(2, func() {
