@@ -17,7 +17,11 @@ func (l Load) Describe(limit float64) string {
 	usual, after := phrase.Share(l.Usual), phrase.Share(l.After)
 	comparison := fmt.Sprintf("its load (%s -> %s)", usual, after)
 	if l.Before < l.Usual*(1-negligible) {
-		comparison = fmt.Sprintf("the former load of its neighbours (%s against %s)", after, usual)
+		average := "the former average load"
+		if l.isLocal {
+			average += " in its locality"
+		}
+		comparison = fmt.Sprintf("%s (%s against %s)", average, after, usual)
 	}
 	return fmt.Sprintf("%s gets %s times %s", cmp.Or(l.name, l.Address), l.FactorText(limit), comparison)
 }

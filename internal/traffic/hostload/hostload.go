@@ -26,7 +26,8 @@ type Load struct {
 	// if that locality had no traffic. For a route or an aggregate cluster, it is at least the former average weighted by requests.
 	Usual float64 `json:"usual"`
 
-	name string // Address, without the port if that is not needed to identify the host
+	name    string // Address, without the port if that is not needed to identify the host
+	isLocal bool   // the average is that of the host's locality
 }
 
 // Exceeds reports whether the factor is above a limit. Exactly the limit is allowed.
@@ -76,6 +77,7 @@ func highestAbove(leastUsual float64, before, after *simulate.Result) (highest L
 			l.Before = was[i].share
 		}
 		l.Usual = max(l.Before, average, leastUsual)
+		l.isLocal = counts[h.locality] > 0 && average >= leastUsual*(1-negligible)
 		l.Factor = math.Round(l.After/l.Usual*1e4) / 1e4 // a Maglev table cannot divide its slots exactly
 		if l.Factor > highest.Factor {
 			highest = l

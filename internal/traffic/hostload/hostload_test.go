@@ -34,10 +34,10 @@ func TestHighest(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, before, after, want string }{
 		{"one of two drained", "1=.5 2=.5", "1=1 2=0", "192.0.2.1 gets 2.0 times its load (50% -> 100%)"},
-		{"heavy new host", "1=.5 2=.5", "1=.03 2=.03 3=.94", "192.0.2.3 gets 1.9 times the former load of its neighbours (94% against 50%)"},
-		{"canary promoted", "1=.49 2=.49 3=.02", "1=.3 2=.3 3=.4", "192.0.2.3 gets 1.2 times the former load of its neighbours (40% against 33.33%)"},
-		{"own locality counts", "1=.8=a 2=.1=b 3=.1=b", "1=.5=a 4=.5=b", "192.0.2.4 gets 5.0 times the former load of its neighbours (50% against 10%)"},
-		{"idle locality", "1=.7=a 2=.3=b 3=0=c", "3=1=c", "192.0.2.3 gets 2.0 times the former load of its neighbours (100% against 50%)"},
+		{"heavy new host", "1=.5 2=.5", "1=.03 2=.03 3=.94", "192.0.2.3 gets 1.9 times the former average load in its locality (94% against 50%)"},
+		{"canary promoted", "1=.49 2=.49 3=.02", "1=.3 2=.3 3=.4", "192.0.2.3 gets 1.2 times the former average load in its locality (40% against 33.33%)"},
+		{"own locality counts", "1=.8=a 2=.1=b 3=.1=b", "1=.5=a 4=.5=b", "192.0.2.4 gets 5.0 times the former average load in its locality (50% against 10%)"},
+		{"idle locality", "1=.7=a 2=.3=b 3=0=c", "3=1=c", "192.0.2.3 gets 2.0 times the former average load (100% against 50%)"},
 		{"end of drops", "1=.1 2=.1", "1=.5 2=.5", "192.0.2.1 gets 1.0 times its load (50% -> 50%)"},
 		{"copies", "1=.25 2=.25 3=.25 4=.25", "1=.4 1=.4 2=.2", "192.0.2.1 gets 3.2 times its load (25% -> 80%)"},
 		{"just above", "1=.25 2=.25 3=.25 4=.25", "1=.501 2=.499", "192.0.2.1 gets 2.004 times its load (25% -> 50.1%)"},

@@ -20,7 +20,7 @@ type Replacement struct{ Old, New simulate.Endpoint }
 
 // Describe compares the shares of the two hosts.
 func (r *Replacement) Describe() string {
-	return fmt.Sprintf("the new host %s gets %s of the requests, but %s leaves with %s; a weight or label may be missing",
+	return fmt.Sprintf("the new host %s gets %s of the requests, but %s leaves with %s, so a weight or label may be missing",
 		r.New.Address, phrase.Percent(r.New.Share), r.Old.Address, phrase.Percent(r.Old.Share))
 }
 

@@ -82,7 +82,7 @@ func NotChecked(unread []string) string {
 	if len(unread) == 0 {
 		return ""
 	}
-	return "; not checked: " + phrase.List(unread, phrase.Many)
+	return " (not checked: " + phrase.List(unread, phrase.Many) + ")"
 }
 
 // verdictText states the verdict and counts the edits.
@@ -125,7 +125,7 @@ func (b brief) verdictText() string {
 	}
 
 	if b.UnreadFiles > 0 {
-		text += "; " + b.uncomparedFiles()
+		text += ", and " + b.uncomparedFiles()
 	}
 	return text
 }
@@ -134,7 +134,7 @@ func (b brief) whyItPasses() string {
 	approved := len(b.approved.list)
 	switch {
 	case approved > 0 && b.UnreadFiles > 0:
-		return escape.Count(approved, "edit") + " approved; " + b.uncomparedFiles()
+		return escape.Count(approved, "edit") + " approved, but " + b.uncomparedFiles()
 	case b.UnreadFiles > 0:
 		return "no change found, but " + b.uncomparedFiles()
 	case approved > 0:
@@ -142,7 +142,7 @@ func (b brief) whyItPasses() string {
 	case len(b.others.list) == 0:
 		return "no change found in the configuration that was read"
 	}
-	text := escape.Count(len(b.others.list), "edit") + "; no new failures"
+	text := escape.Count(len(b.others.list), "edit") + " with no new failures"
 	load := b.HighestLoad
 	isAllShown := !slices.ContainsFunc(b.Subjects, func(s gate.Subject) bool { return s.HasUnshownTraffic })
 	switch {
@@ -333,6 +333,11 @@ func (b brief) lines(in section, e *entry) (lines []layout.Spans) {
 			text = text[:len(text)-1] // the place
 		}
 		below(text...)
+		if len(sub.reasons) > 0 {
+			for _, advice := range adviceLines(sub.reasons[0].Display.OwnAdvice) {
+				below(layout.Span{Text: "  " + advice})
+			}
+		}
 	}
 	if shown < len(e.under) {
 		below(layout.Span{Text: layout.AndMore(len(e.under)-shown, "changes")})
@@ -357,11 +362,17 @@ func (e *entry) advice(withChecks bool) (texts []string) {
 		if check := part.reasons[0].Check; withChecks && check != "" {
 			text = cmp.Or(text, "check that "+check)
 		}
-		if text != "" && !slices.Contains(texts, text) {
-			texts = append(texts, text)
-		}
+		texts = append(texts, adviceLines(text)...)
 	}
-	return texts
+	return grouping.Distinct(texts)
+}
+
+func adviceLines(advice string) []string {
+	if advice == "" {
+		return nil
+	}
+	first, further := phrase.Facts(advice)
+	return append([]string{first}, further...)
 }
 
 // scriptLine shows a line that starts with "+ " or "- ".

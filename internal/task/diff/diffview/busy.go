@@ -29,7 +29,7 @@ func dependsOnLoad(t *diff.Traffic) bool {
 func idleCaveat(subjects []gate.Subject) string {
 	for _, s := range subjects {
 		if s.Result != nil && slices.ContainsFunc(s.Result.Traffic, func(t diff.Traffic) bool { return dependsOnLoad(&t) }) {
-			return " while the endpoints are idle; the shares differ under load"
+			return " while the endpoints are idle, but the shares differ under load"
 		}
 	}
 	return ""

@@ -51,7 +51,7 @@ func (c *Comparer) compareLocations(p result.FilePair) {
 	for j, now := range after {
 		i, moved := gone[path.Base(now)]
 		if name := p.New.Followed[j]; moved && !slices.Contains(before, now) && absPath(name) != absPath(p.Old.Followed[i]) {
-			text := fmt.Sprintf("moved from %s, relative to %s; the proxy may not find it", before[i], p.New.Name)
+			text := fmt.Sprintf("moved from %s, relative to %s, so the proxy may not find it", before[i], p.New.Name)
 			c.Add(result.Uncompared{Field: result.ReasonMount, Text: text, File: name}.Review(name, p.Old.Followed[i], name))
 		}
 	}

@@ -53,7 +53,7 @@ func (c *Comparer) compareReferences(p result.FilePair, reported map[string]bool
 			continue
 		}
 
-		change := result.Uncompared{Field: result.ReasonReferencedFile, Text: "changed; " + p.New.Name + " refers to it", File: newName}.AsChange()
+		change := result.Uncompared{Field: result.ReasonReferencedFile, Text: "changed, and " + p.New.Name + " refers to it", File: newName}.AsChange()
 		r := result.New(newName, oldName, newName)
 		if errors.Is(err, fs.ErrNotExist) {
 			change.Text, change.Effect, change.File, change.InOld = "removed, but "+p.New.Name+" refers to it", diff.Computed, oldName, true

@@ -53,8 +53,8 @@ func appendFolded(list, group []result.Reason) []result.Reason {
 	first := group[0]
 	first.Related = group[1:]
 	for i, r := range first.Related {
-		if r.Kind == result.ReasonRejected && r.Level == result.Fail && r.Display.Advice != "" { // several hints would not say which error they are for
-			first.Related[i].Display.Text += "; " + r.Display.Advice
+		if r.Kind == result.ReasonRejected && r.Level == result.Fail && r.Display.Advice != "" {
+			first.Related[i].Display.OwnAdvice = r.Display.Advice
 			first.Related[i].Display.Advice = ""
 		}
 	}

@@ -31,7 +31,7 @@ func judgeUnknownLoad(r *result.Result, maxLoad *float64) []result.Reason {
 	case load != nil && load.Exceeds(limit) && (maxLoad != nil || load.Subset != ""):
 		message := load.ReasonText(limit) + ", counting only these requests"
 		if maxLoad != nil {
-			message += fmt.Sprintf("; the limit is %g", limit)
+			message += fmt.Sprintf(", but the limit is %g", limit)
 		}
 		reason = result.NewReason(result.ReasonLoad, r.Name, r.ChangeOfHost(load.Address), message).WithFigure(load.Factor)
 	case r.LoadGap != "" && maxLoad != nil:
@@ -69,7 +69,7 @@ func judgeKnownLoad(r *result.Result, reasons []result.Reason, p Policy) (highes
 	case p.MaxLoad != nil && load.Load.Subset != "" && shift < 0 && routeFailsLike(r, load, limit):
 		return load.Load, reasons // the route's reason has the same approval, and there is no shift for that to cover
 	case p.MaxLoad != nil:
-		load.Message += fmt.Sprintf("; the limit is %g", limit)
+		load.Message += fmt.Sprintf(", but the limit is %g", limit)
 	default:
 		load = load.ForReview("that endpoint can serve it")
 	}
@@ -111,7 +111,7 @@ func busyShift(r *result.Result, t *diff.Traffic, idle float64, limit *float64) 
 }
 
 func busyShiftReason(r *result.Result, h trafficHarm, limit float64) result.Reason {
-	message := fmt.Sprintf("under load, %s of the traffic of %s moves (%s when idle); the limit is %s",
+	message := fmt.Sprintf("under load, %s of the traffic of %s moves (%s when idle), but the limit is %s",
 		phrase.Percent(h.share), result.TheSubject, phrase.Percent(h.idle), phrase.ExactPercent(limit))
 	return result.NewReason(result.ReasonShift, r.Name, r.FirstComputedChange(), message).ForReview(checkBusy).CausedBy(r.Edit)
 }
@@ -121,7 +121,7 @@ func withBusyLoad(r *result.Result, reasons []result.Reason, limit *float64) []r
 	if limit == nil || r.BusyLoad == nil || !r.BusyLoad.Exceeds(*limit) {
 		return reasons
 	}
-	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.BusyLoad.ReasonText(*limit), whenSettled(r), *limit)
+	message := fmt.Sprintf("under load, %s%s, but the limit is %g", r.BusyLoad.ReasonText(*limit), whenSettled(r), *limit)
 	reason := result.NewReason(result.ReasonLoad, r.BusyLoad.Assignment, r.ChangeOfHost(r.BusyLoad.Address), message).ForReview(checkBusy)
 	reason.Load = r.BusyLoad
 	return append(reasons, reason)

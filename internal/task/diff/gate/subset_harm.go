@@ -48,7 +48,7 @@ func judgeSubsetShifts(r *result.Result, p Policy) []result.Reason {
 	case now > was:
 		message = fmt.Sprintf("requests of %s for %s no longer fall back to other endpoints", result.TheSubject, worst.Name)
 	case p.MaxShift != nil:
-		message += "; the limit is " + phrase.ExactPercent(*p.MaxShift)
+		message += ", but the limit is " + phrase.ExactPercent(*p.MaxShift)
 	}
 	reason := result.NewReason(result.ReasonShift, r.Name, r.FirstComputedChange(), message)
 	return []result.Reason{reason.WithFigure(largest).ForReview(result.CheckCapacity)}

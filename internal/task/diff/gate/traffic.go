@@ -188,7 +188,7 @@ func shiftReason(r *result.Result, h trafficHarm, maxShift *float64) result.Reas
 
 	shift.Message += "; the limit is " + phrase.ExactPercent(*maxShift)
 	if shift.Display.Text != "" {
-		shift.Display.Text += "; all of them move, and the limit is " + phrase.ExactPercent(*maxShift)
+		shift.Display.Text += ", so all of them move, but the limit is " + phrase.ExactPercent(*maxShift)
 	}
 	return shift
 }

@@ -16,6 +16,8 @@ type Display struct {
 	Template string
 	// Advice says what to do or to check, if the reader could not tell that from Text.
 	Advice string
+	// OwnAdvice is shown directly below a related reason, because a list of advice would not say which reason each is for.
+	OwnAdvice string
 	// Unjudged is set if the reason says only that something changed, and nothing about the consequences.
 	Unjudged bool
 	// Implied is set if the reason adds nothing to the one that it is folded under.

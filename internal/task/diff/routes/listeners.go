@@ -234,7 +234,7 @@ func (c *Comparer) addListener(p match.ProxyPair, l *listener, existing []*liste
 	for _, other := range existing {
 		redirects := other.message.GetUseOriginalDst().GetValue()
 		if port != 0 && (redirects || other.message.GetAddress().GetSocketAddress().GetPortValue() == port) {
-			change.Effect, change.Text = diff.NotComputed, fmt.Sprintf("added on %s; it may take connections from listener %s",
+			change.Effect, change.Text = diff.NotComputed, fmt.Sprintf("added on %s, where it may take connections from listener %s",
 				l.address(), other.name)
 		}
 	}
@@ -338,7 +338,7 @@ func (c *Comparer) addOrRemoveChain(removed, added *chain, was, now *listener) {
 	change := diff.Change{Kind: result.KindListenerAdded, Field: "filter_chains", Text: "filter chain added", Effect: diff.Computed}
 	for _, other := range was.chains {
 		if now.message.GetFilterChainMatcher() == nil && !added.isDefault && !deployment.AreSeparate(added.filters.GetFilterChainMatch(), other.filters.GetFilterChainMatch()) {
-			change.Effect, change.Text = diff.NotComputed, "filter chain added; it may take connections from "+other.Name
+			change.Effect, change.Text = diff.NotComputed, "filter chain added, which may take connections from "+other.Name
 		}
 	}
 	r := result.New(added.Name, "", added.at.File, c.Located(change, side.Place{}, added.at))
