@@ -38,8 +38,8 @@ func TestLinesOfEvents(t *testing.T) {
 	}
 	tests := []struct{ name, got, want string }{
 		{"error", watch(eventview.WatchLine{Event: "error", Name: "a\x1bb", Version: "1\n2", Text: hostile}, false), "00:00:00.000  a\\x1bb  1 2  error: no \\x1b[31msuch thing\n"},
-		{"clusters", watch(eventview.WatchLine{Event: "clusters", Text: "1 cluster", NotEDS: []string{hostile}}, false), "00:00:00.000  -  -  1 cluster; not EDS: no \\x1b[31msuch thing\n"},
-		{"update", watch(eventview.WatchLine{Event: "update", Name: "a", Change: change}, false), "00:00:00.000  a  -  ~192.0.2.1:80 hostname no \\x1b[31msuch thing -> b; 50% of Envoy's traffic moves\n"},
+		{"clusters", watch(eventview.WatchLine{Event: "clusters", Text: "1 cluster", NotEDS: []string{hostile}}, false), "00:00:00.000  -  -  1 cluster\n              not EDS: no \\x1b[31msuch thing\n"},
+		{"update", watch(eventview.WatchLine{Event: "update", Name: "a", Change: change}, false), "00:00:00.000  a  -  ~192.0.2.1:80 hostname no \\x1b[31msuch thing -> b, and 50% of Envoy's traffic moves\n"},
 		{"colours", watch(eventview.WatchLine{Event: "error", Name: "a", Text: hostile}, true), "\x1b[2m00:00:00.000\x1b[0m  \x1b[1ma\x1b[0m  -  \x1b[1merror\x1b[0m: no \\x1b[31msuch thing\n"},
 		{"first taken", watch(eventview.WatchLine{Event: "update", Name: "a", Change: &eventview.Change{Endpoints: 2}}, false), "00:00:00.000  a  -  2 endpoints\n"},
 		{"serve", served(server.Event{Kind: server.Nacked, Client: server.Client{NodeID: "n\n1"}, TypeURL: "x.Y", Version: "1", Message: hostile}, false), "00:00:00.000 n 1 NACK Y version \"1\": \\x1b[31msuch thing\n"},

@@ -41,7 +41,7 @@ func TestWatchNamesTheLocalityThatChanged(t *testing.T) {
 	t.Parallel()
 	locality := simulate.LocalityID{Region: "eu", Zone: "a"}
 	change := eventview.Change{Changes: []diff.Change{{Kind: diff.LocalityWeight, Locality: &locality, Old: "80", New: "20"}}}
-	const want = "00:00:00.000  web  2  ~eu/a locality weight 80 -> 20; 0% of Envoy's traffic moves\n"
+	const want = "00:00:00.000  web  2  ~eu/a locality weight 80 -> 20, and 0% of Envoy's traffic moves\n"
 	if got := watchText(t, "table", &eventview.WatchLine{Event: "update", Name: "web", Version: "2", Change: &change}); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -52,7 +52,7 @@ func TestWatchGivesEachChangeALine(t *testing.T) {
 	change := &eventview.Change{Moved: 0.5, Changes: []diff.Change{
 		{Kind: diff.Removed, Address: "192.0.2.1:80"}, {Kind: diff.Added, Address: "192.0.2.2:80"}, {Kind: diff.Added, Address: "192.0.2.3:80"},
 	}}
-	const want = `00:00:00.000  web  2  3 changes; 50% of Envoy's traffic moves
+	const want = `00:00:00.000  web  2  3 changes, and 50% of Envoy's traffic moves
               +192.0.2.2:80
               +192.0.2.3:80
               -192.0.2.1:80

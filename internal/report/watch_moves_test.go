@@ -12,9 +12,9 @@ import (
 
 func TestWatchQualifiesTheMove(t *testing.T) {
 	for want, change := range map[string]eventview.Change{
-		"; 49% of Envoy's traffic moves in cluster web-h2\n":          {Moved: 0.49, MovedIn: "web-h2"},
-		"; 0% of Envoy's traffic moves (30% with locality weights)\n": {MovedIfWeighted: new(0.3)},
-		"; 25% of gRPC's traffic moves; gRPC drops 10%\n":             {Client: diag.GRPC, Moved: 0.25, Dropped: 0.1},
+		", and 49% of Envoy's traffic moves in cluster web-h2\n":            {Moved: 0.49, MovedIn: "web-h2"},
+		", and 0% of Envoy's traffic moves (30% with locality weights)\n":   {MovedIfWeighted: new(0.3)},
+		", and 25% of gRPC's traffic moves\n              gRPC drops 10%\n": {Client: diag.GRPC, Moved: 0.25, Dropped: 0.1},
 	} {
 		change.Changes = []diff.Change{{Kind: diff.Added, Address: "192.0.2.1:80"}}
 		var out strings.Builder

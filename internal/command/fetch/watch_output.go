@@ -120,7 +120,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 	if ev.Kind == monitor.ClustersChanged {
 		line.Text = escape.Count(ev.Clusters, "cluster") + ", " + escape.Count(ev.Subscriptions, "EDS name")
 		if ev.Text != "" {
-			line.Text += "; " + ev.Text
+			line.Text += ": " + ev.Text
 		}
 	}
 	if ev.Report != nil {

@@ -22,7 +22,7 @@ import (
 // WatchFormats names the formats of Watch, the default first.
 func WatchFormats() []string { return []string{"table", "ndjson"} }
 
-// WatchLine is one line of a watch. Event is update, removed, error, expired, stalled, warning, clusters, connecting,
+// WatchLine is one event of a watch. Event is update, removed, error, expired, stalled, warning, clusters, connecting,
 // connected, disconnected or timeout.
 type WatchLine struct {
 	Event   string
@@ -118,7 +118,7 @@ func (c *Change) lines(p layout.Palette) (lines []string) {
 	return lines
 }
 
-// Watch writes one event. In a table, the changes of an update follow its effect, unless there is just one.
+// Watch writes one event. In a table, further facts follow the first line, and so do the changes of an update that has several.
 func Watch(w io.Writer, format string, l *WatchLine, o layout.Options) error {
 	l = redact.Report(l)
 	if format == "ndjson" {
@@ -135,7 +135,7 @@ func Watch(w io.Writer, format string, l *WatchLine, o layout.Options) error {
 	}
 	const timeLayout = "15:04:05.000"
 	head := fmt.Sprintf("%s  %s  %s  ", p.Paint(l.Time.Format(timeLayout), layout.Dim), p.Paint(layout.OneLine(name), layout.Bold), layout.OneLine(version))
-	text := l.text(p)
+	text, further := l.facts(p)
 	t := layout.NewTextWriter(w, o)
 	if o.Width > 0 && textwrap.Width(head+text) > o.Width && textwrap.Width(head) > o.Width/2 { // too little room beside it
 		t.Line(strings.TrimRight(head, " "))
@@ -143,31 +143,43 @@ func Watch(w io.Writer, format string, l *WatchLine, o layout.Options) error {
 	}
 	t.Wrapped(head, text, 0, o.Width)
 	if l.Change != nil && len(l.Change.Changes) > 1 {
-		for _, change := range l.Change.lines(p) {
-			t.Wrapped(layout.Spaces(len(timeLayout+"  ")), change, 1, o.Width)
-		}
+		further = append(further, l.Change.lines(p)...)
+	}
+	for _, fact := range further {
+		t.Wrapped(layout.Spaces(len(timeLayout+"  ")), fact, 1, o.Width)
 	}
 	return t.Out.Flush()
 }
 
-// text is what a line says after the version: without control characters but those that paint.
-func (l *WatchLine) text(p layout.Palette) string {
-	if l.Change == nil {
-		text := layout.OneLine(l.Text)
-		if l.Event != "clusters" {
-			text = p.Paint(l.Event, layout.Bold) + ": " + text
-		} else {
-			text = strings.Join(append([]string{text}, l.errors(p)...), "; ")
-		}
-		named := l.NotEDS[:min(len(l.NotEDS), phrase.Few)]
-		for _, n := range named {
-			text += "; not EDS: " + layout.OneLine(n)
-		}
-		if rest := len(l.NotEDS) - len(named); rest > 0 {
-			text += "; " + escape.Count(rest, "more cluster") + " without EDS"
-		}
-		return text
+// facts returns what an event says after the version, and the facts for the lines below. Their only control characters are those
+// that paint.
+func (l *WatchLine) facts(p layout.Palette) (answer string, further []string) {
+	if l.Change != nil {
+		return l.updateFacts(p)
 	}
+
+	answer = layout.OneLine(l.Text)
+	if l.Event != "disconnected" { // its text is the server's error
+		answer, further = phrase.Facts(answer)
+	}
+	if l.Event == "clusters" {
+		further = append(further, l.errors(p)...)
+	} else {
+		answer = p.Paint(l.Event, layout.Bold) + ": " + answer
+	}
+
+	named := l.NotEDS[:min(len(l.NotEDS), phrase.Few)]
+	for _, n := range named {
+		further = append(further, "not EDS: "+layout.OneLine(n))
+	}
+	if rest := len(l.NotEDS) - len(named); rest > 0 {
+		further = append(further, escape.Count(rest, "more cluster")+" without EDS")
+	}
+	return answer, further
+}
+
+// updateFacts is facts for an update. The answer is the change with its effect.
+func (l *WatchLine) updateFacts(p layout.Palette) (answer string, further []string) {
 	c := l.Change
 	var parts []string
 	if l.First || c.IsEmpty() {
@@ -178,32 +190,35 @@ func (l *WatchLine) text(p layout.Palette) string {
 	} else {
 		parts = append(parts, c.lines(p)...)
 	}
+
+	answer = strings.Join(parts, ", ")
 	switch {
 	case l.Refused != "" && l.KeepsNothing:
-		parts = append(parts, p.Paint(l.Refused+" rejects it and has no previous version to keep", layout.Bold|layout.Red))
+		answer += ", but " + p.Paint(l.Refused+" rejects it and has no previous version to keep", layout.Bold|layout.Red)
 	case l.InDoubt && l.KeepsNothing:
-		parts = append(parts, p.Paint("envoy may or may not apply it, and the cluster is empty if it does not", layout.Bold|layout.Red))
+		answer += ", but " + p.Paint("envoy may or may not apply it, and the cluster is empty if it does not", layout.Bold|layout.Red)
 	case l.Refused != "":
-		parts = append(parts, p.Paint(l.Refused+" rejects it and keeps the previous version", layout.Bold|layout.Red))
+		answer += ", but " + p.Paint(l.Refused+" rejects it and keeps the previous version", layout.Bold|layout.Red)
 	case l.InDoubt:
-		parts = append(parts, p.Paint("envoy may or may not apply it", layout.Bold|layout.Red))
+		answer += ", but " + p.Paint("envoy may or may not apply it", layout.Bold|layout.Red)
 	case !c.IsEmpty():
-		parts = append(parts, c.movedText())
+		answer += ", and " + c.movedText()
 	}
+
 	if l.Text != "" {
-		parts = append(parts, layout.OneLine(l.Text))
+		further = append(further, layout.OneLine(l.Text))
 	}
 	if c.Dropped > 0 {
-		parts = append(parts, c.clientTitle()+" drops "+phrase.Percent(c.Dropped))
+		further = append(further, c.clientTitle()+" drops "+phrase.Percent(c.Dropped))
 	}
 	if c.Unavailable > 0 {
-		parts = append(parts, p.Paint(c.clientTitle()+" has no healthy upstream for "+phrase.Percent(c.Unavailable), layout.Bold|layout.Red))
+		further = append(further, p.Paint(c.clientTitle()+" has no healthy upstream for "+phrase.Percent(c.Unavailable), layout.Bold|layout.Red))
 	}
-	parts = append(parts, l.errors(p)...)
+	further = append(further, l.errors(p)...)
 	for _, f := range c.Rules {
-		parts = append(parts, p.Severity(f.Severity)+": "+layout.OneLine(f.Message)+" ["+f.Rule+"]")
+		further = append(further, p.Severity(f.Severity)+": "+layout.OneLine(f.Message)+" ["+f.Rule+"]")
 	}
-	return strings.Join(parts, "; ")
+	return answer, further
 }
 
 func (l *WatchLine) errors(p layout.Palette) (texts []string) {

@@ -38,13 +38,13 @@ func (w *Watcher) reportDisconnected(ev *xds.Event) {
 
 func (w *Watcher) closeText(ev *xds.Event) string {
 	if ev.Err == nil {
-		return "the server closed the stream; reconnecting"
+		return "the server closed the stream (reconnecting)"
 	}
 	text := strings.Join(strings.Fields(ev.Err.Error()), " ")
 	if ev.Retry < 0 && !w.Replayed {
 		return text
 	}
-	return text + "; reconnecting"
+	return text + " (reconnecting)"
 }
 
 func (w *Watcher) reportConnected(ev *xds.Event) {

@@ -32,11 +32,11 @@ func TestEachReasonOfAnOutageIsReportedOnce(t *testing.T) {
 		}
 	}
 	want := []string{
-		"Unavailable: read tcp 127.0.0.1:50001: reset; reconnecting",
-		"Unavailable: x509: expired; reconnecting",
-		"HTTP status 502: no body; reconnecting",
-		"HTTP status 503: no body; reconnecting",
-		"Unavailable: x509: expired; reconnecting",
+		"Unavailable: read tcp 127.0.0.1:50001: reset (reconnecting)",
+		"Unavailable: x509: expired (reconnecting)",
+		"HTTP status 502: no body (reconnecting)",
+		"HTTP status 503: no body (reconnecting)",
+		"Unavailable: x509: expired (reconnecting)",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
