@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
@@ -20,10 +21,10 @@ func reportingPanics(env *console.Process, root *cobra.Command, args []string, r
 		return err
 	}
 	if env.Getenv(debugVariable) == "" && !isVerbose(root, args) {
-		return fmt.Errorf("internal error: %w; this is a bug in edsctl, and %s=1 shows its stack trace", caught, debugVariable)
+		return hint.Errorf("internal error: %w; this is a bug in edsctl, and %s=1 shows its stack trace", caught, debugVariable)
 	}
 	fmt.Fprintf(env.Stderr, "%s\n", caught.Stack)
-	return fmt.Errorf("internal error: %w; this is a bug in edsctl", caught)
+	return hint.Errorf("internal error: %w; this is a bug in edsctl", caught)
 }
 
 func isVerbose(root *cobra.Command, args []string) bool {

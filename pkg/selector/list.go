@@ -1,13 +1,13 @@
 package selector
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
@@ -27,7 +27,7 @@ func separateList(terms []term) (narrowing, list []term, err error) {
 	list = slices.DeleteFunc(candidates, func(t term) bool { return count[t.kind] < 2 })
 	for _, member := range list {
 		if member.kind != list[0].kind {
-			return nil, nil, fmt.Errorf("only one list is allowed, but %s and %s each begin one; use several selectors", list[0].text, member.text)
+			return nil, nil, hint.Errorf("only one list is allowed, but %s and %s each begin one; use several selectors", list[0].text, member.text)
 		}
 	}
 

@@ -11,6 +11,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -74,9 +75,9 @@ func parseBare(text string) (term, error) {
 	lacksValue := text == key || strings.HasPrefix(text, "metadata.") || strings.HasSuffix(text, "!")
 	switch {
 	case text == "" || lacksValue:
-		return term{}, fmt.Errorf("%q is not KEY=VALUE or %q; keys are %s", text, "all", strings.Join(keys[1:], ", "))
+		return term{}, hint.Errorf("%q is not KEY=VALUE or %q; keys are %s", text, "all", strings.Join(keys[1:], ", "))
 	case isKey && !strings.Contains(text, "/"):
-		return term{}, fmt.Errorf("unknown key %q (did you mean %q?); for a locality of this name, write locality=%s", text, key, text)
+		return term{}, hint.Errorf("unknown key %q (did you mean %q?); for a locality of this name, write locality=%s", text, key, text)
 	}
 	address, err := newAddressTest(text)
 	if err != nil {
@@ -144,7 +145,7 @@ func newMatcher(key, value string) (matcher, error) {
 			return metadataIs(e.GetMetadata(), path, value)
 		}, nil
 	}
-	return nil, fmt.Errorf("unknown key %q%s; keys are %s", key, didYouMean(key, keys[:]), strings.Join(keys[:], ", "))
+	return nil, hint.Errorf("unknown key %q%s; keys are %s", key, didYouMean(key, keys[:]), strings.Join(keys[:], ", "))
 }
 
 func healthMatcher(value string) (matcher, error) {
@@ -166,7 +167,7 @@ func ParseHealth(value string) (corev3.HealthStatus, error) {
 	for n := range int32(len(corev3.HealthStatus_name)) {
 		names = append(names, corev3.HealthStatus_name[n])
 	}
-	return 0, fmt.Errorf("unknown health status %q%s; must be one of %s", value, didYouMean(strings.ToUpper(value), names), strings.Join(names, ", "))
+	return 0, hint.Errorf("unknown health status %q%s; must be one of %s", value, didYouMean(strings.ToUpper(value), names), strings.Join(names, ", "))
 }
 
 // newAddressTest reads a CIDR, an IP, IP:port, or what stands in the address as written (a name, name:port, a path).

@@ -2,10 +2,10 @@ package simulate
 
 import (
 	"cmp"
-	"fmt"
 	"sync/atomic"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/traffic/lb"
 	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
@@ -33,7 +33,7 @@ func (b *Budget) Check(entries int64) error {
 	}
 	if entries > maxTableEntries {
 		const format = "%w: the hash rings and Maglev tables of this run have at least %d entries in total, and the limit is %d"
-		return fmt.Errorf(format, lb.ErrLimit, entries, maxTableEntries)
+		return hint.Errorf(format, lb.ErrLimit, entries, maxTableEntries)
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/traffic/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -17,7 +18,7 @@ func ParseAge(text string) (Change, error) {
 	}
 	age, err := time.ParseDuration(value)
 	if err != nil || age < 0 {
-		return Change{}, fmt.Errorf("%q is not a valid age; use a duration such as 10s or 2m", value)
+		return Change{}, hint.Errorf("%q is not a valid age; use a duration such as 10s or 2m", value)
 	}
 	return Change{Kind: SetAge, Selector: s, Age: age}, nil
 }

@@ -9,6 +9,7 @@ import (
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 )
 
@@ -110,7 +111,7 @@ func (p *textParser) setClusterField(name, key, value string) error {
 
 // repeated is the error for a text that was appended to, which would otherwise count each host twice.
 func repeated(what string) error {
-	return fmt.Errorf("%q occurs again, so the text has more than one reading; save each reading in its own file", what)
+	return hint.Errorf("%q occurs again, so the text has more than one reading; save each reading in its own file", what)
 }
 
 // checkHost checks that a host is complete and belongs to the only reading. A key that every host lacks was filtered out

@@ -8,6 +8,7 @@ import (
 	"github.com/mattn/go-shellwords"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/hint"
 )
 
 // Split returns the program and its arguments. Quotes work as in a shell, but nothing is expanded. If goos is
@@ -23,7 +24,7 @@ func Split(line, goos string) ([]string, error) {
 	case err != nil:
 		return nil, errors.New("a quote is not closed, or a parenthesis is not quoted")
 	case parser.Position >= 0:
-		return nil, errors.New("the command runs without a shell; put pipes and redirections in a script, or in sh -c '...'")
+		return nil, hint.Errorf("the command runs without a shell; put pipes and redirections in a script, or in sh -c '...'")
 	}
 	if goos == "windows" {
 		for i, word := range words {

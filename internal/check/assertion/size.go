@@ -1,10 +1,11 @@
 package assertion
 
 import (
-	"errors"
 	"fmt"
 
 	"cel.dev/cel-go/common/ast"
+
+	"github.com/edsctl/edsctl/internal/base/hint"
 )
 
 // This file refuses a standing assertion whose types and values could grow too fast for any count of the cost. Each loop of
@@ -35,11 +36,11 @@ func checkSize(text string) error {
 	}
 	switch {
 	case items > maxLiteralItems:
-		return fmt.Errorf("its lists and maps have more than %d items; split it into several assertions", maxLiteralItems)
+		return hint.Errorf("its lists and maps have more than %d items; split it into several assertions", maxLiteralItems)
 	case longest > maxLiteralBytes:
 		return fmt.Errorf("one of its strings has more than %d bytes", maxLiteralBytes)
 	case growthOf(root) > maxGrowth:
-		return errors.New("its loops are nested too deeply, or use their variables too often; split it into several assertions")
+		return hint.Errorf("its loops are nested too deeply, or use their variables too often; split it into several assertions")
 	}
 	return nil
 }

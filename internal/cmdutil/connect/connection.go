@@ -216,7 +216,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		return nil, source.ErrKumaLockout
 	}
 	if c.insecure && !o.Dial.Insecure {
-		say.Note("the server's certificate is verified as the bootstrap asks; only --insecure on the command line skips that")
+		say.Facts("the server's certificate is verified as the bootstrap asks", "only --insecure on the command line skips that")
 	}
 	if b.TokenFile != "" && o.Dial.TokenFile == "" {
 		say.Note("the bootstrap's jwt_token_file is not sent, because gRPC sends it only over TLS")

@@ -1,6 +1,7 @@
 package connect
 
 import (
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -12,7 +13,8 @@ func (r *Remarks) NotesAbout(arg string, notes diag.Notes) {
 			continue
 		}
 		note.File = arg
-		r.Note(note.Format(flagset.AdviceFor(r.Cmd)))
+		answer, further := phrase.Facts(note.Format(flagset.AdviceFor(r.Cmd)))
+		r.Facts(answer, further...)
 	}
 }
 

@@ -53,7 +53,7 @@ func (f *Flags) checkExposure(s security, d xds.Dial, p payload) error {
 	case !d.Plaintext, s.mayExpose(d.Target, p):
 		return nil
 	case s.encryption != noTLS:
-		return fmt.Errorf("%s: the server does not speak TLS, and %s; to connect without TLS, add --plaintext", d.Target, keepsCredentials)
+		return hint.Errorf("%s: the server does not speak TLS, and %s; to connect without TLS, add --plaintext", d.Target, keepsCredentials)
 	}
 
 	err := fmt.Errorf("%s: the connection has no TLS, and %s", d.Target, keepsCredentials)

@@ -36,6 +36,14 @@ func NewRemarks(env *console.Process, cmd *cobra.Command, verbose int) *Remarks 
 // Note says something that the user should know, in one line.
 func (r *Remarks) Note(text string) { r.line("note", layout.OneLine(text)) }
 
+// Facts is Note with further facts, each on a line of its own.
+func (r *Remarks) Facts(answer string, further ...string) {
+	if r.Progress != nil {
+		r.Progress.Finish()
+	}
+	console.PrintFacts(r.Out, "note: "+layout.OneLine(answer), further...)
+}
+
 // warn reports a problem that is not a finding, in one line.
 func (r *Remarks) warn(text string) { r.line("warning", layout.OneLine(text)) }
 

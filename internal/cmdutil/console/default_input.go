@@ -20,7 +20,7 @@ func (e *Process) WarnOfUnreadStdin(isTerse bool) {
 		return
 	}
 	if state := stateOf(e.Stdin); state == hasData || state == mayGetData && !isTerse {
-		PrintLine(e.Stderr, `warning: standard input was not read; pass "-" to read it instead of the current directory`)
+		PrintFacts(e.Stderr, "warning: standard input was not read", `pass "-" to read it instead of the current directory`)
 	}
 }
 

@@ -109,7 +109,12 @@ func PrintLine(w io.Writer, format string, args ...any) {
 // PrintNote writes a note as reports do, with a line for each fact.
 func PrintNote(w io.Writer, text string) {
 	answer, further := phrase.Facts(text)
-	PrintLine(w, "note: %s", answer)
+	PrintFacts(w, "note: "+answer, further...)
+}
+
+// PrintFacts prints a line, and each further fact on an indented line below it.
+func PrintFacts(w io.Writer, first string, further ...string) {
+	PrintLine(w, "%s", first)
 	for _, fact := range further {
 		PrintLine(w, noteIndent+"%s", fact)
 	}

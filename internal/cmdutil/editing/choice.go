@@ -3,7 +3,6 @@ package editing
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/hint"
@@ -53,7 +52,7 @@ func (r *Request) checkUnparsed(choice rewrite.Choice) error {
 
 	var errs []error
 	for _, cause := range rewrite.Unparsed(r.Scope.Loaded) {
-		errs = append(errs, hint.With(fmt.Errorf("%w; %s", cause, r.Scope.Refused()), "correct the file, or name the others one by one"))
+		errs = append(errs, hint.With(hint.Errorf("%w; %s", cause, r.Scope.Refused()), "correct the file, or name the others one by one"))
 	}
 	return errors.Join(errs...)
 }

@@ -2,6 +2,7 @@ package editing
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
 
@@ -68,8 +69,8 @@ func (t *OpenFile) Write(ctx context.Context, data []byte, preview bool) error {
 // WarnOfLink says that Envoy misses a write through a symbolic link, because it waits for a move to the path that it reads.
 func WarnOfLink(env *console.Process, name string) {
 	if target, err := os.Readlink(name); err == nil {
-		console.PrintLine(env.Stderr, "warning: %s is a link to %s, and Envoy does not reload a link whose target is replaced; "+
-			"give Envoy the target's path, or move a new link into place", name, target)
+		console.PrintFacts(env.Stderr, fmt.Sprintf("warning: %s is a link to %s, and Envoy does not reload a link whose target is replaced", name, target),
+			"give Envoy the target's path, or move a new link into place")
 	}
 }
 

@@ -25,7 +25,7 @@ func (r *Request) shiftPlanner(args []string) (planner, error) {
 	selection, selectorErr := selector.Parse(args[0])
 	share, err := solver.ParseShare(args[1])
 	if err == nil && (share == 0 || share == 1) {
-		err = fmt.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", args[1])
+		err = hint.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", args[1])
 		err = hint.With(err, r.drainHints(args[0], share)...)
 	}
 	if err := cmp.Or(selectorErr, err); err != nil {

@@ -146,5 +146,5 @@ func syncError(err error, outcome string) error {
 	if refused.DependsOnMode {
 		hints = append(hints, localityModeHint)
 	}
-	return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("%w; %s", err, outcome), hints...))
+	return exit.WithCode(exit.Findings, hint.With(hint.Errorf("%w; %s", err, outcome), hints...))
 }

@@ -26,13 +26,13 @@ func (v Verb) check(args []string) error {
 	if len(args) == v.n || v.n < 0 && len(args) >= -v.n {
 		return nil
 	}
-	return fmt.Errorf("wrong number of arguments; expected %s %s", v.Name, v.Args)
+	return hint.Errorf("wrong number of arguments; expected %s %s", v.Name, v.Args)
 }
 
 // Verbs are the verbs in the order of the help.
 func Verbs() []Verb {
 	return []Verb{
-		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints, with the settings that their neighbours share", -1, nil},
+		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints, with the settings that the other endpoints share", -1, nil},
 		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *VerbOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
 		{"replace", "OLD NEW", "give a new address the port, locality, weight and labels of an old one", 2, nil},
 		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil},
@@ -142,7 +142,7 @@ func parseScaleWeights(o *VerbOptions, args []string) (author.Verb, error) {
 		return author.Verb{}, err
 	}
 	if strings.HasPrefix(args[1], "+") {
-		return author.Verb{}, fmt.Errorf("factor %q must not have a plus sign; to raise weights by a tenth, for example, give 110%%", args[1])
+		return author.Verb{}, hint.Errorf("factor %q must not have a plus sign; to raise weights by a tenth, for example, give 110%%", args[1])
 	}
 
 	number, percent := strings.CutSuffix(args[1], "%")

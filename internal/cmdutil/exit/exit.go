@@ -75,7 +75,7 @@ func UsageError(err error) error {
 }
 
 // Usagef is UsageError with a text, in the form "<what>: <why>".
-func Usagef(format string, args ...any) error { return UsageError(fmt.Errorf(format, args...)) }
+func Usagef(format string, args ...any) error { return UsageError(hint.Errorf(format, args...)) }
 
 // CodeOf is the one mapping from what a command returned to the exit code. Of several (errors.Join), an interrupt
 // and a usage error come first, then 3, 4 and 1.
@@ -130,14 +130,14 @@ func IsReported(err error) bool {
 	return ok && coded.err == nil
 }
 
-// PrintError says what went wrong, one line an error with its hints below. What has been reported, and an interrupt,
-// need no words. Names of files and answers of servers may hold control characters, which are not printed.
+// PrintError says what went wrong, with the further facts and the hints of each error below it. What has been reported, and an
+// interrupt, need no words. Names of files and answers of servers may hold control characters, which are not printed.
 func PrintError(w io.Writer, err error) {
 	for _, leaf := range Leaves(err) {
 		if IsReported(leaf) || errors.Is(leaf, context.Canceled) {
 			continue
 		}
-		fmt.Fprintf(w, "edsctl: %s\n", escape.Text(leaf.Error()))
+		fmt.Fprintf(w, "edsctl: %s\n", escape.Text(hint.Lines(leaf)))
 		for _, line := range hint.Of(leaf) {
 			fmt.Fprintf(w, "hint: %s\n", escape.Text(line))
 		}

@@ -21,7 +21,7 @@ func ReadNamed(ctx context.Context, env *console.Process, name string, maxBytes 
 		return nil, fmt.Errorf("%s: is a directory", name)
 	}
 	if len(files) != 1 {
-		return nil, fmt.Errorf("%s: matches %d files; expected one", name, len(files))
+		return nil, fmt.Errorf("%s: matches %d files, but must match one", name, len(files))
 	}
 	data, err := files[0].Read(ctx)
 	if err != nil {

@@ -3,7 +3,6 @@ package flagset
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/files/settings"
@@ -83,10 +83,10 @@ func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project,
 	}{{fromProject, project}, {fromUser, user}} {
 		if setting, ok := file.config.Flag(f.Name); ok {
 			if file.origin == fromProject && !hasProject(f) {
-				return exit.UsageError(fmt.Errorf("%s: connection flags cannot be set in a project file; use the command line, an environment variable or the user configuration", setting.Where))
+				return exit.UsageError(hint.Errorf("%s: connection flags cannot be set in a project file; use the command line, an environment variable or the user configuration", setting.Where))
 			}
 			if file.origin == fromProject && namesFile(f.Name, setting.Values) {
-				return exit.UsageError(fmt.Errorf("%s: output files cannot be set in a project file; use the command line", setting.Where))
+				return exit.UsageError(hint.Errorf("%s: output files cannot be set in a project file; use the command line", setting.Where))
 			}
 			if file.origin == fromProject {
 				var err error

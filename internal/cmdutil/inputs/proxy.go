@@ -9,6 +9,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/internal/files/gittree"
@@ -149,6 +150,6 @@ func (set *Set) adoptVersion(p *proxy) {
 
 	set.envoyVersion = version
 	if !fileflags.SelectsOnlyGRPC(set.client) {
-		fmt.Fprintf(set.env.Stderr, "note: checking for Envoy %s, the proxy's version; before an upgrade, pass --envoy-version\n", version)
+		console.PrintFacts(set.env.Stderr, fmt.Sprintf("note: checking for Envoy %s, the proxy's version", version), "before an upgrade, pass --envoy-version")
 	}
 }

@@ -67,7 +67,7 @@ func (r *Outcome) WriteReports(
 	case len(files) == 0:
 		console.PrintLine(env.Stderr, "edsctl: %s", shown.Failure)
 	case !slices.Contains(files, ""):
-		console.PrintLine(env.Stderr, "edsctl: %s; see %s", shown.Failure, strings.Join(files, ", "))
+		console.PrintFacts(env.Stderr, "edsctl: "+shown.Failure, "see "+strings.Join(files, ", "))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/base/fserror"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
@@ -78,7 +79,7 @@ func (l *TargetList) Append(s string) error {
 				}
 				return l.OnReplace(other.Format)
 			}
-			return fmt.Errorf("%q already goes to standard output; use FORMAT=FILE for one of them", other.Format)
+			return hint.Errorf("%q already goes to standard output; use FORMAT=FILE for one of them", other.Format)
 		}
 		if workspace.AbsPath(other.File) == workspace.AbsPath(last.File) {
 			return fmt.Errorf("goes to the same file as %q", other.Format)

@@ -3,7 +3,6 @@ package whatif
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -57,7 +56,7 @@ func parseKeyValue(s string) (keyValue, error) {
 		return keyValue{}, err
 	}
 	if furtherPair().MatchString(value) && !isDelimited(value) {
-		return keyValue{}, errors.New("takes one KEY=VALUE; repeat the flag for each, or put the value in double quotes if the rest belongs to it")
+		return keyValue{}, hint.Errorf("takes one KEY=VALUE; repeat the flag for each, or put the value in double quotes if the rest belongs to it")
 	}
 	return keyValue{key, value}, nil
 }
@@ -104,7 +103,7 @@ func (o *CallerFlags) DescribeCaller(ctx context.Context, c workspace.Config, ou
 		return fmt.Errorf("--local-cluster: %w", err)
 	}
 	if len(resources) != 1 {
-		return fmt.Errorf("--local-cluster: %s contains %s; expected one", o.LocalCluster, escape.Count(len(resources), "assignment"))
+		return fmt.Errorf("--local-cluster: %s contains %s, but must contain one", o.LocalCluster, escape.Count(len(resources), "assignment"))
 	}
 	out.LocalCluster = resources[0].Assignment
 	return nil

@@ -142,8 +142,8 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, ou
 	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	w.SparesClient = o.Refresh == 0 || !o.FlagSet.Changed("refresh-delay")
 	w.OnSlowPace = func(reading, pause time.Duration) {
-		say.Note(fmt.Sprintf("a reading took %s, so edsctl pauses for up to %s and may miss brief changes; to read more often, set --refresh-delay",
-			reading.Round(100*time.Millisecond), pause.Round(time.Second)))
+		say.Facts(fmt.Sprintf("a reading took %s, so edsctl pauses for up to %s and may miss brief changes",
+			reading.Round(100*time.Millisecond), pause.Round(time.Second)), "to read more often, set --refresh-delay")
 	}
 	w.OnUnansweredEnd = func(waited time.Duration) {
 		console.PrintLine(env.Stderr, "warning: the last reading had no answer after %s, so the client may have changed since the one before", waited.Round(time.Second))

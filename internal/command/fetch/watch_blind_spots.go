@@ -74,10 +74,10 @@ func (b *blindSpotWarnings) print(spot monitor.BlindSpot, name string) {
 
 	switch spot {
 	case monitor.Subsets:
-		console.PrintLine(b.stderr, "warning: in a cluster with subsets, such as that of %q, only requests without a metadata match are simulated; "+
-			"other requests may reach endpoints whose share is 0", name)
+		console.PrintFacts(b.stderr, fmt.Sprintf("warning: in a cluster with subsets, such as that of %q, only requests without a metadata match are simulated", name),
+			"other requests may reach endpoints whose share is 0")
 	case monitor.HealthChecks:
-		console.PrintLine(b.stderr, "warning: a cluster of %q has health checks, whose results a control plane cannot see; "+
-			"to wait for them, watch the proxy's admin port", name)
+		console.PrintFacts(b.stderr, fmt.Sprintf("warning: a cluster of %q has health checks, whose results a control plane cannot see", name),
+			"to wait for them, watch the proxy's admin port")
 	}
 }

@@ -34,7 +34,8 @@ func writePlot(ctx context.Context, env *console.Process, file string, sweeps *s
 		return err
 	}
 	if total := len(sweeps.Sweeps); format == "png" && total > maxPNGPanels {
-		fmt.Fprintf(env.Stderr, "warning: --plot: the PNG shows the first %d of %d sweeps; use an .svg file or -o html for all\n", maxPNGPanels, total)
+		console.PrintFacts(env.Stderr, fmt.Sprintf("warning: --plot: the PNG shows the first %d of %d sweeps", maxPNGPanels, total),
+			"use an .svg file or -o html for all")
 		sweeps = &simulateview.Sweeps{Sweeps: sweeps.Sweeps[:maxPNGPanels]}
 	}
 	draw := func(w io.Writer, format string, _ layout.Options) error { return sweeps.Plot(w, format) }

@@ -138,7 +138,7 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 		return nil, err
 	}
 	if total := float64(r.requests) * float64(len(subjects)); total >= manyRequests {
-		fmt.Fprintf(r.env.Stderr, "note: simulating %.0f requests, which may take a long time; exact shares do not need --requests\n", total)
+		console.PrintFacts(r.env.Stderr, fmt.Sprintf("note: simulating %.0f requests, which may take a long time", total), "exact shares do not need --requests")
 	}
 
 	progress := console.NewProgress(r.env, "simulating")

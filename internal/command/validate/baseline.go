@@ -51,7 +51,7 @@ func (o *baselineOptions) apply(
 	fresh, unused := known.Filter(result.Findings, source, result.Read)
 	result.Baselined, result.Findings = len(result.Findings)-len(fresh), fresh
 	if unused > 0 && !quiet {
-		fmt.Fprintf(env.Stderr, "note: %s lists %s; update it with --write-baseline\n", o.readFrom, escape.Count(unused, "fixed finding"))
+		console.PrintFacts(env.Stderr, "note: "+o.readFrom+" lists "+escape.Count(unused, "fixed finding"), "update it with --write-baseline")
 	}
 	return nil
 }

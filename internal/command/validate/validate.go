@@ -309,8 +309,8 @@ func (r *validateRun) report(
 		return err
 	}
 	for _, omitted := range result.Omitted {
-		fmt.Fprintf(env.Stderr, "note: %q: omitted %s of %s; --max-findings 0 lists all\n",
-			omitted.File, escape.Count(len(omitted.Lines), "finding"), omitted.Rule)
+		console.PrintFacts(env.Stderr, fmt.Sprintf("note: %q: omitted %s of %s", omitted.File, escape.Count(len(omitted.Lines), "finding"), omitted.Rule),
+			"--max-findings 0 lists all")
 	}
 	return nil
 }
@@ -348,6 +348,6 @@ func noteIgnoredSetting(env *console.Process, findings []diag.Finding) {
 	const flag = "--" + fileflags.DocumentedFlag
 	isAdvised := slices.ContainsFunc(findings, func(f diag.Finding) bool { return strings.Contains(f.Hint, flag) })
 	if where := flagset.IgnoredSetting(env, fileflags.DocumentedFlag); isAdvised && where != "" {
-		console.PrintLine(env.Stderr, "note: %s was ignored, because it applies only to simulate; pass %s, or set it in an override", where, flag)
+		console.PrintFacts(env.Stderr, "note: "+where+" was ignored, because it applies only to simulate", "pass "+flag+", or set it in an override")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"unicode/utf8"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/text/document"
 )
 
@@ -25,7 +26,7 @@ func blankError(name string, data []byte, known Known) error {
 		before := data[:offset]
 		line := bytes.Count(before, []byte("\n")) + 1
 		column := utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]) + 1
-		return fmt.Errorf("%s:%d:%d: %s is not allowed here; use ordinary spaces", name, line, column, blank.noun)
+		return hint.Errorf("%s:%d:%d: %s is not allowed here; use ordinary spaces", name, line, column, blank.noun)
 	}
 	return nil
 }

@@ -25,6 +25,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/live/source"
 )
 
@@ -83,12 +84,12 @@ func (c Config) load() (*rest.Config, string, error) {
 		config, err := rest.InClusterConfig()
 		return config, "", err
 	default:
-		return nil, "", errors.New("no cluster is configured; set KUBECONFIG or pass --kubeconfig")
+		return nil, "", hint.Errorf("no cluster is configured; set KUBECONFIG or pass --kubeconfig")
 	}
 	name := cmp.Or(c.Context, merged.CurrentContext)
 	switch {
 	case name == "":
-		return nil, "", errors.New("no current context is set; pass --context")
+		return nil, "", hint.Errorf("no current context is set; pass --context")
 	case merged.Contexts[name] == nil:
 		return nil, "", fmt.Errorf("context %q does not exist", name)
 	}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/live/source"
 	"github.com/edsctl/edsctl/internal/live/xds"
@@ -72,12 +73,12 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 
 	reasons := notes.Format(nil)
 	if len(unreachable) > 0 {
-		return nil, nil, errors.New("no proxy can be reached; " + strings.Join(reasons, "; "))
+		return nil, nil, hint.Errorf("no proxy can be reached; %s", strings.Join(reasons, "; "))
 	}
 	if len(lacking) > 0 && ref.Port == "" {
 		reasons = append(reasons, "name the admin port with ?port=PORT")
 	}
-	return nil, nil, errors.New("no running proxy found; " + strings.Join(reasons, "; "))
+	return nil, nil, hint.Errorf("no running proxy found; %s", strings.Join(reasons, "; "))
 }
 
 // podAddress returns the argument that names one pod.
@@ -123,7 +124,7 @@ func (c *Cluster) serverPod(ctx context.Context, ref Ref) (*pod, int, error) {
 	}
 	switch p := pods[0]; {
 	case port == "":
-		return nil, 0, errors.New("no port given; add it as NAME:PORT or ?port=PORT")
+		return nil, 0, hint.Errorf("no port given; add it as NAME:PORT or ?port=PORT")
 	case !p.isRunning():
 		return nil, 0, errors.New("no pod is running")
 	case p.port(port) == 0:

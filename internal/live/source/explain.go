@@ -240,9 +240,9 @@ func (c *Client) pageError(ctx context.Context, page string, err error) error {
 	case failed.HTTP != 0:
 		return fmt.Errorf("%s: HTTP %d %s", page, failed.HTTP, http.StatusText(failed.HTTP))
 	case strings.Contains(failed.Text, "malformed HTTP"):
-		return errors.New("the reply is not HTTP/1; is this the admin port?")
+		return hint.Errorf("the reply is not HTTP/1; is this the admin port?")
 	case len(c.forwardHints(failed)) > 0:
-		return errors.New("the connection was closed without a reply; the port may be forwarded to nothing")
+		return hint.Errorf("the connection was closed without a reply; the port may be forwarded to nothing")
 	case failed.Text == "EOF":
 		return errors.New("the connection was closed without a reply")
 	default:

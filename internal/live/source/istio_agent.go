@@ -1,7 +1,6 @@
 package source
 
 import (
-	"errors"
 	"fmt"
 	"path"
 	"path/filepath"
@@ -18,11 +17,11 @@ const agentAdvice = "read Envoy's admin port (admin://127.0.0.1:15000), or give 
 
 // ErrTargetsOnAgent is returned instead of following gRPC targets through istio-agent. The pod's client takes the socket back at
 // once, between the requests that a target needs, and the target would then seem to have no endpoints.
-var ErrTargetsOnAgent error = outcome.ArgumentError{Err: errors.New("gRPC targets cannot be read through istio-agent, which serves one client at a time; " + agentAdvice)}
+var ErrTargetsOnAgent error = outcome.ArgumentError{Err: hint.Errorf("gRPC targets cannot be read through istio-agent, which serves one client at a time; %s", agentAdvice)}
 
 // ErrAgentLockout is returned instead of opening a stream to istio-agent.
 var ErrAgentLockout error = outcome.ArgumentError{Err: hint.With(
-	errors.New("istio-agent serves one client at a time, so reading its socket disconnects the pod's proxy; pass --allow-lockout to do it anyway"),
+	hint.Errorf("istio-agent serves one client at a time, so reading its socket disconnects the pod's proxy; pass --allow-lockout to do it anyway"),
 	agentAdvice,
 )}
 

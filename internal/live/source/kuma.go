@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/internal/base/connfail"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/base/outcome"
 	"github.com/edsctl/edsctl/internal/live/xds"
@@ -17,7 +18,7 @@ import (
 var kumaKey = lazy.Regexp(`^dataplane\.(admin|appProbeProxy|dns|proxyType|readinessReporter|resource|token)(\.|$)`)
 
 // ErrKumaLockout is returned instead of holding the node id of a Kuma proxy.
-var ErrKumaLockout error = outcome.ArgumentError{Err: errors.New("connecting to Kuma with a proxy's node id can lock that proxy out; pass --allow-lockout to do it anyway")}
+var ErrKumaLockout error = outcome.ArgumentError{Err: hint.Errorf("connecting to Kuma with a proxy's node id can lock that proxy out; pass --allow-lockout to do it anyway")}
 
 // IsKuma reports whether a node belongs to Kuma, judging by the value of --as or by the metadata that kuma-dp sets. Kuma
 // allows one stream per node id, so connecting as a live proxy can lock that proxy out.

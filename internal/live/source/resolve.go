@@ -65,7 +65,7 @@ type Cluster interface {
 }
 
 // ErrObjectsAsProxy is the error for k8s://NAMESPACE?objects in the place of a proxy.
-var ErrObjectsAsProxy error = outcome.ArgumentError{Err: errors.New("objects are not a proxy; they are input for 'edsctl validate --workload'")}
+var ErrObjectsAsProxy error = outcome.ArgumentError{Err: hint.Errorf("objects are not a proxy; they are input for 'edsctl validate --workload'")}
 
 // PodsAs says what a k8s:// argument stands for, unless it asks for objects.
 type PodsAs int

@@ -3,12 +3,12 @@ package workspace
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/project/istio"
 	"github.com/edsctl/edsctl/internal/project/routing"
@@ -133,7 +133,7 @@ func (w *Workspace) PartlyTranslated(f *File) bool {
 func (inv *Inventory) addSidecar(f *File) error {
 	own := &Inventory{Files: []*File{f}, subject: inv.subject}
 	if len(f.Configs) == 0 {
-		return fmt.Errorf("%s: the output of edsctl-istio cannot be read; it may exceed --max-bytes", f.Name)
+		return hint.Errorf("%s: the output of edsctl-istio cannot be read; it may exceed --max-bytes", f.Name)
 	}
 	err := own.add(f)
 	own.Notes = nil

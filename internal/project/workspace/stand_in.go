@@ -1,10 +1,10 @@
 package workspace
 
 import (
-	"fmt"
 	"path"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/text/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -60,7 +60,7 @@ func (w *Workspace) readStandIn(name string, text []byte, missing string) (strin
 	if len(marks) > 0 {
 		recipe := (&template{marks: marks}).recipe(name, "validate")
 		if w.config.Compared || !loadsUnfilled(missing, filled, marks) {
-			return name, nil, fmt.Errorf("only its template %s is here; %s", name, recipe)
+			return name, nil, hint.Errorf("only its template %s is here; %s", name, recipe)
 		}
 		note.Text += ", with its placeholders as text; " + recipe
 	}

@@ -113,9 +113,9 @@ func shortName(name string, owner Owner) string {
 func checkOtherVerbs(name string) error {
 	switch {
 	case placeName().MatchString(name):
-		return fmt.Errorf("cannot set %q; to change the locality or priority, use move", name)
+		return hint.Errorf("cannot set %q; to change the locality or priority, use move", name)
 	case addressName().MatchString(name):
-		return fmt.Errorf("cannot set %q; to change the address or port, use replace", name)
+		return hint.Errorf("cannot set %q; to change the address or port, use replace", name)
 	}
 	return nil
 }

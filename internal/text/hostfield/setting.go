@@ -134,7 +134,7 @@ func (f Field) Choices() (names []string) {
 func (f Field) parseValue(text string) (none protoreflect.Value, _ error) {
 	scalar := f.scalar()
 	if scalar == nil {
-		return none, fmt.Errorf("%s is a message; set the fields in it one by one", f.Name)
+		return none, hint.Errorf("%s is a message; set the fields in it one by one", f.Name)
 	}
 	switch scalar.Kind() {
 	case protoreflect.StringKind:
@@ -156,9 +156,9 @@ func (f Field) parseValue(text string) (none protoreflect.Value, _ error) {
 			suggestion = fmt.Sprintf(" (did you mean %q?)", nearest)
 		}
 		what := strings.ReplaceAll(string(scalar.Name()), "_", " ")
-		return none, fmt.Errorf("unknown %s %q%s; must be one of %s", what, text, suggestion, strings.Join(f.Choices(), ", "))
+		return none, hint.Errorf("unknown %s %q%s; must be one of %s", what, text, suggestion, strings.Join(f.Choices(), ", "))
 	}
-	return none, fmt.Errorf("cannot set %s, whose type is %s; use an editor", f.Name, scalar.Kind())
+	return none, hint.Errorf("cannot set %s, whose type is %s; use an editor", f.Name, scalar.Kind())
 }
 
 // ParseNumber reads the value of a uint32 field. A weight must not be 0.

@@ -1,10 +1,11 @@
 package hostlist
 
 import (
-	"fmt"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/internal/base/hint"
 )
 
 // The ranks of states, from the best to the worst.
@@ -40,7 +41,7 @@ func (h *Host) addHealth(word string) error {
 		for _, s := range statusOfRank[unknown:notRunning] {
 			names = append(names, s.String())
 		}
-		return fmt.Errorf("unknown health status %q; must be one of %s", word, strings.Join(names, ", "))
+		return hint.Errorf("unknown health status %q; must be one of %s", word, strings.Join(names, ", "))
 	}
 	if !h.HasHealth || rank > h.healthRank {
 		h.Endpoint.HealthStatus = statusOfRank[rank]

@@ -91,9 +91,9 @@ func (h *Host) SetPort(port uint32) {
 // Errorf returns an error that starts with the host's line.
 func (h *Host) Errorf(format string, args ...any) error {
 	if h.Line == 0 {
-		return fmt.Errorf(format, args...)
+		return hint.Errorf(format, args...)
 	}
-	return fmt.Errorf("line %d: %w", h.Line, fmt.Errorf(format, args...))
+	return fmt.Errorf("line %d: %w", h.Line, hint.Errorf(format, args...))
 }
 
 // CheckText refuses text that a protobuf string cannot hold.

@@ -109,7 +109,7 @@ const headerHint = `a list with several columns needs a header, such as "address
 
 func notAnAddress(word string, line int, text string) error {
 	const longest = 60
-	err := fmt.Errorf(`line %d: expected a header with an "address" column, or IP or IP:PORT; found %.*q`, line, longest, word)
+	err := fmt.Errorf(`line %d: expected a header with an "address" column, or IP or IP:PORT, but found %.*q`, line, longest, word)
 	if start := strings.TrimSpace(text); strings.HasPrefix(start, "[") || strings.HasPrefix(start, "{") {
 		return hint.With(err, "extract the addresses with jq; for an array of them, use jq -r '.[]'")
 	}

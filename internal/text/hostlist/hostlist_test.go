@@ -69,7 +69,7 @@ func TestParse(t *testing.T) {
 func TestParseErrors(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"10.0.0.1\nnull\n":                      `line 2: expected a header with an "address" column, or IP or IP:PORT; found "null"`,
+		"10.0.0.1\nnull\n":                      `line 2: expected a header with an "address" column, or IP or IP:PORT, but found "null"`,
 		"Error: no outputs\n":                   `found "Error:"`,
 		"10.0.0.1\n10.0.0\n":                    `line 2: `,
 		"10.0.0.1,80\n":                         `found "80"`,

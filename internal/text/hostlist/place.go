@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/hint"
 )
 
 // Place is a locality at a priority. A nil field was not given.
@@ -29,7 +30,7 @@ func (p *Place) Set(key, value string) (known bool, err error) {
 		p.SubZone = &value
 	case "locality":
 		if strings.Count(value, "/") > 2 {
-			return true, fmt.Errorf("locality %q must have the form region/zone/sub_zone; for a region with slashes, write region=%[1]s", value)
+			return true, hint.Errorf("locality %q must have the form region/zone/sub_zone; for a region with slashes, write region=%[1]s", value)
 		}
 		l := canonical.ParseLocality(value)
 		p.Region, p.Zone, p.SubZone = &l.Region, &l.Zone, &l.SubZone

@@ -133,7 +133,7 @@ func (h *header) host(r row) (*Host, error) {
 	cells := r.cells
 	shared := min(len(cells), len(h.cells))
 	if !isEmptyRow(cells[shared:]) || !isEmptyRow(h.cells[shared:]) {
-		return nil, fmt.Errorf("expected %d cells separated by %q, as in the header; found %d", len(h.cells), h.separator, len(cells))
+		return nil, fmt.Errorf("expected %d cells separated by %q, as in the header, but found %d", len(h.cells), h.separator, len(cells))
 	}
 	for i, column := range h.columns[:shared] {
 		if err := checkCell(h.cells[i], cells[i]); err != nil && column != "" {
@@ -181,7 +181,7 @@ func (h *header) host(r row) (*Host, error) {
 
 func checkCell(column, cell string) error {
 	if err := CheckText(cell); err != nil {
-		return fmt.Errorf("column %q: %w; save the file as UTF-8", column, err)
+		return hint.Errorf("column %q: %w; save the file as UTF-8", column, err)
 	}
 	if isFormulaError(cell) {
 		return fmt.Errorf("column %q has the spreadsheet error %s", column, cell)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/lazy"
 	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/internal/text/plaintext"
@@ -120,7 +121,7 @@ func MergeSlices(all []Slice) ([]Slice, error) {
 	all = slices.DeleteFunc(all, func(s Slice) bool { return s.legacy && hasSlices[service(s)] })
 	for _, s := range all {
 		if s.truncated {
-			return nil, fmt.Errorf("the Endpoints of %q are truncated to 1000 addresses; use its EndpointSlices", s.Service)
+			return nil, hint.Errorf("the Endpoints of %q are truncated to 1000 addresses; use its EndpointSlices", s.Service)
 		}
 	}
 	return all, nil

@@ -3,13 +3,14 @@
 package plaintext
 
 import (
-	"fmt"
 	"io"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/edsctl/edsctl/internal/base/hint"
 )
 
 var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")
@@ -33,7 +34,7 @@ func decoder() transform.Transformer { return unicode.BOMOverride(transform.Nop)
 func Decode(data []byte) (string, error) {
 	text := lineEndings.Replace(string(UTF8(data)))
 	if before, _, found := strings.Cut(text, "\x00"); found {
-		return "", fmt.Errorf("line %d: found a NUL byte: the file is binary, or UTF-16 without a byte order mark; save it as UTF-8 text", 1+strings.Count(before, "\n"))
+		return "", hint.Errorf("line %d: found a NUL byte: the file is binary, or UTF-16 without a byte order mark; save it as UTF-8 text", 1+strings.Count(before, "\n"))
 	}
 	return text, nil
 }

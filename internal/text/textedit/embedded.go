@@ -1,9 +1,9 @@
 package textedit
 
 import (
-	"errors"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/text/document"
 )
 
@@ -35,13 +35,13 @@ func translate(d *document.Document, host document.Node, p document.Patch) (docu
 		return document.Patch{Start: start, End: end, New: text[1 : len(text)-1]}, nil
 	case document.SingleQuoted:
 		if strings.Contains(p.New, "\n") {
-			return p, errors.New("cannot add lines to a single-quoted string; use a literal block (|)")
+			return p, hint.Errorf("cannot add lines to a single-quoted string; use a literal block (|)")
 		}
 		return document.Patch{Start: start, End: end, New: strings.ReplaceAll(p.New, "'", "''")}, nil
 	case document.Literal:
 		return translateLines(d, host, p, start, end), nil
 	}
-	return p, errors.New("cannot edit a string in this style; use a literal block (|)")
+	return p, hint.Errorf("cannot edit a string in this style; use a literal block (|)")
 }
 
 // translateLines translates a patch of a literal block, whose lines are all indented. A patch that begins with a line

@@ -12,6 +12,7 @@ import (
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"golang.org/x/net/http/httpguts"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -36,7 +37,7 @@ func ParseRequest(text string) (Request, error) {
 	isBarePath := strings.HasPrefix(text, "/")
 	if scheme, rest, ok := strings.Cut(text, "://"); ok && !strings.ContainsAny(scheme, "/?") {
 		if r.Scheme, text = strings.ToLower(scheme), rest; r.Scheme != "http" && r.Scheme != "https" {
-			return Request{}, fmt.Errorf("unsupported scheme %q; use http or https", scheme)
+			return Request{}, hint.Errorf("unsupported scheme %q; use http or https", scheme)
 		}
 	}
 	text, _, r.hadFragment = strings.Cut(text, "#")
@@ -48,11 +49,11 @@ func ParseRequest(text string) (Request, error) {
 	case r.Host == "" && !isBarePath:
 		return Request{}, ErrNoHost
 	case strings.Contains(r.Host, "@"):
-		return Request{}, errors.New("credentials in the URL are not supported; use --request-header")
+		return Request{}, hint.Errorf("credentials in the URL are not supported; use --request-header")
 	case !httpguts.ValidHostHeader(r.Host):
 		return Request{}, fmt.Errorf("%q is not a valid host", r.Host)
 	case strings.ContainsFunc(r.Path, func(c rune) bool { return c <= ' ' || c == 0x7f }):
-		return Request{}, fmt.Errorf("path %q contains a space or control character; percent-encode it", r.Path)
+		return Request{}, hint.Errorf("path %q contains a space or control character; percent-encode it", r.Path)
 	}
 	return r, nil
 }

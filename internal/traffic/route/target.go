@@ -1,20 +1,20 @@
 package route
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // ErrNoHost is returned for a request without a host if there is no gRPC target or single virtual host to take it from.
-var ErrNoHost = errors.New("the host is missing; use HOST/PATH, such as example.com/api")
+var ErrNoHost = hint.Errorf("the host is missing; use HOST/PATH, such as example.com/api")
 
 func (c *chain) isAPIListener() bool { return c.Listener.GetApiListener() != nil }
 

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/hint"
 )
 
 // Creation is what an assignment is made of.
@@ -130,7 +131,7 @@ func weighLocalities(cla *endpointv3.ClusterLoadAssignment, weights []LocalityWe
 			for _, g := range cla.GetEndpoints() {
 				have = append(have, canonical.Group(g))
 			}
-			return fmt.Errorf("locality weight %q: no endpoint has that locality; available: %s", w.text, strings.Join(have, "; "))
+			return hint.Errorf("locality weight %q: no endpoint has that locality; available: %s", w.text, strings.Join(have, "; "))
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/text/hostlist"
 	"github.com/edsctl/edsctl/internal/text/textedit"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -54,7 +55,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 			continue
 		}
 		if found >= 0 {
-			return fmt.Errorf("endpoint %s matches both (%s) and (%s); specify its region, zone, sub_zone or priority",
+			return hint.Errorf("endpoint %s matches both (%s) and (%s); specify its region, zone, sub_zone or priority",
 				address, canonical.Group(d.old.Endpoints[found]), canonical.Group(group))
 		}
 		found = g

@@ -1,7 +1,6 @@
 package author
 
 import (
-	"errors"
 	"fmt"
 	"math/big"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/text/decode"
 	"github.com/edsctl/edsctl/internal/text/literal"
 	"github.com/edsctl/edsctl/internal/text/textedit"
@@ -108,7 +108,7 @@ func (s *PolicySetting) weighted(value string) error {
 // disableOverprovisioning is the field that only the policies of v2 and v3alpha have.
 const disableOverprovisioning = "disable_overprovisioning"
 
-var errNeedsOldAPI = errors.New("disable_overprovisioning exists only in v2 and v3alpha; use --as-documented, or set a very large overprovisioning_factor")
+var errNeedsOldAPI = hint.Errorf("disable_overprovisioning exists only in v2 and v3alpha; use --as-documented, or set a very large overprovisioning_factor")
 
 func (s PolicySetting) withOverprovisioningDisabled(value string) (PolicySetting, error) {
 	switch value {
@@ -167,7 +167,7 @@ func ParseDrop(text string) (DropSetting, error) {
 		return s, nil
 	}
 	if strings.HasSuffix(category, "+") || strings.HasPrefix(value, "+") {
-		return DropSetting{}, fmt.Errorf("%q must not have a plus sign; give the new percentage, not an increase", text)
+		return DropSetting{}, hint.Errorf("%q must not have a plus sign; give the new percentage, not an increase", text)
 	}
 
 	var err error
@@ -220,9 +220,9 @@ func (d *draft) drop(s DropSetting) error {
 			categories = append(categories, fmt.Sprintf("%q", o.GetCategory()))
 		}
 		if len(categories) == 0 {
-			return fmt.Errorf("unknown category %q; the assignment has no drop_overloads", s.Category)
+			return hint.Errorf("unknown category %q; the assignment has no drop_overloads", s.Category)
 		}
-		return fmt.Errorf("unknown category %q; available categories: %s", s.Category, strings.Join(categories, ", "))
+		return hint.Errorf("unknown category %q; available categories: %s", s.Category, strings.Join(categories, ", "))
 	case at < 0:
 		d.addDrop(s)
 	case s.Percent == nil:

@@ -10,6 +10,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/text/k8s"
 )
 
@@ -116,7 +117,7 @@ func sliceService(all []k8s.Slice, want string) ([]k8s.Slice, error) {
 	}
 	slices.Sort(names)
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no EndpointSlice belongs to the service %q; available services: %s", want, strings.Join(names, ", "))
+		return nil, hint.Errorf("no EndpointSlice belongs to the service %q; available services: %s", want, strings.Join(names, ", "))
 	}
 	for i := range out {
 		if serviceName(&out[i]) != serviceName(&out[0]) {
@@ -142,7 +143,7 @@ func sliceAddressType(all []k8s.Slice, want string) ([]k8s.Slice, error) {
 		return nil, choice("address-type", "the slices have several address types: %s", strings.Join(types, ", "))
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no slice has the address type %q; available types: %s", want, strings.Join(types, ", "))
+		return nil, hint.Errorf("no slice has the address type %q; available types: %s", want, strings.Join(types, ", "))
 	}
 	return out, nil
 }
@@ -161,7 +162,7 @@ func checkPort(all []k8s.Slice, want string) error {
 		return nil
 	}
 	slices.Sort(names)
-	return fmt.Errorf("no slice has the port %q; available ports: %s", want, strings.Join(slices.Compact(names), ", "))
+	return hint.Errorf("no slice has the port %q; available ports: %s", want, strings.Join(slices.Compact(names), ", "))
 }
 
 // matchPorts returns the usable ports with a name or number (all if want is empty), and the labels of all usable ports.

@@ -2,7 +2,8 @@ package rewrite
 
 import (
 	"errors"
-	"fmt"
+
+	"github.com/edsctl/edsctl/internal/base/hint"
 )
 
 // ErrNoAssignment reports that the paths of an edit hold no assignment.
@@ -15,5 +16,5 @@ func (e *ChoiceError) Error() string { return e.Err.Error() }
 func (e *ChoiceError) Unwrap() error { return e.Err }
 
 func choiceErrorf(format string, args ...any) error {
-	return &ChoiceError{fmt.Errorf(format, args...)}
+	return &ChoiceError{hint.Errorf(format, args...)}
 }

@@ -159,7 +159,7 @@ func pathSet(files []*input.File) map[string]bool {
 func (c Choice) checkUnread(s *Scope, unread []workspace.Loaded) error {
 	for _, l := range unread {
 		if l.Unreadable && c.All {
-			return fmt.Errorf("%w; %s", unreadError(l), s.Refused())
+			return hint.Errorf("%w; %s", unreadError(l), s.Refused())
 		}
 	}
 	return nil

@@ -48,7 +48,7 @@ func (s *Set) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	}
 	around := surroundingsInFile(cla, s.Owner, users)
 	if i := slices.IndexFunc(s.Settings, hostfield.Setting.NeedsJSON); i >= 0 && around.InYAML {
-		return nil, fmt.Errorf("%s: Envoy reads %s in YAML as a string; for that number, use a JSON file", s.Settings[i].Name, s.Settings[i].Text)
+		return nil, hint.Errorf("%s: Envoy reads %s in YAML as a string; for that number, use a JSON file", s.Settings[i].Name, s.Settings[i].Text)
 	}
 	if s.Owner == hostfield.Group {
 		refs = slices.CompactFunc(refs, func(a, b selector.Ref) bool { return a.Group == b.Group })
@@ -85,7 +85,7 @@ func (s *Set) write(p *setPlan, step int, cla *endpointv3.ClusterLoadAssignment)
 		case !isHost:
 			outcome.AddNotes(diag.Notef("locality-field", "%s: %s", canonical.Group(cla.Endpoints[r.Group]), change.Text))
 		case addressOf(host) != addressOf(outcome.Want.Endpoints[r.Group].LbEndpoints[r.Index]):
-			return nil, fmt.Errorf("cannot set %s, because %s has another kind of address; to change that, use replace", setting.Name, addressOf(host))
+			return nil, hint.Errorf("cannot set %s, because %s has another kind of address; to change that, use replace", setting.Name, addressOf(host))
 		default:
 			outcome.AddNotes(change.About(addressOf(host)))
 		}

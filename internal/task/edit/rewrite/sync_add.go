@@ -116,7 +116,7 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 		case value != nil && isInherited:
 			l.set(e, value)
 		case l.affectsRequests():
-			p.advise(true, "missing-label", "new hosts lack %s, which all their neighbours have; %s", l.column(), p.howToGive(l.column()))
+			p.advise(true, "missing-label", "new hosts lack %s, which the other hosts all have; %s", l.column(), p.howToGive(l.column()))
 		}
 	}
 	h.listed.Write(e, p.around) // its own settings win over those of its peers

@@ -104,7 +104,7 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 func TestSyncWithHostsThatAreDown(t *testing.T) {
 	t.Parallel()
 	checkRuns(t, 2, []repeatedSync{
-		{"all replaced", "1 2 3", "", "ip,state @1,stopped @2,stopped @3,terminated @4,running", "4", `3.0 times the former load of its neighbours.*$`},
+		{"all replaced", "1 2 3", "", "ip,state @1,stopped @2,stopped @3,terminated @4,running", "4", `3.0 times the former average load in its locality.*$`},
 		{"all replaced, with checks", "1 2", checkedCluster, "ip,state @1,stopped @2,stopped @4,running @5,running", "1- 2- 4 5 | 4 5", "in panic"},
 		{"one survives", "1 2 3", "", "ip,state @1,stopped @2,stopped @3,running", "3", "3.0 times its load"},
 		{"most are critical", "1 2 3", "", "ip,status @1,critical @2,critical @3,passing", "1=UNHEALTHY 2=UNHEALTHY 3", "requests that fail .* 66.67%"},

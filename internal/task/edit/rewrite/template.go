@@ -1,7 +1,6 @@
 package rewrite
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,7 +44,7 @@ func (f *File) InSource(findings []diag.Finding, source []byte) []diag.Finding {
 	})
 }
 
-var errWeightPlaceholder = errors.New("a weight that would have to change is a placeholder; change its variable instead")
+var errWeightPlaceholder = hint.Errorf("a weight that would have to change is a placeholder; change its variable instead")
 
 // CheckComputedWeights refuses a version in which a weight that was computed from a variable has replaced its placeholder.
 func (f *File) CheckComputedWeights(data []byte) error {
@@ -58,8 +57,8 @@ func (f *File) CheckComputedWeights(data []byte) error {
 // CheckArguments refuses a placeholder in the arguments of a verb, because an edit is decided and checked on values.
 func (f *File) CheckArguments(args []string) error {
 	if typed := f.values([]byte(strings.Join(args, "\n"))); len(typed) > 0 {
-		return hint.With(fmt.Errorf("cannot write the placeholder %s; give a value, or use an editor", typed[0].Text),
-			"a new host gets the placeholder of its neighbours if you give the value for which it stands")
+		return hint.With(hint.Errorf("cannot write the placeholder %s; give a value, or use an editor", typed[0].Text),
+			"a new host gets the placeholder of the other hosts if you give the value for which it stands")
 	}
 	return nil
 }
@@ -114,7 +113,7 @@ func (f *File) editTemplate(m mask, pick func(*eds.Resource) bool, verb author.V
 	load := func(masked []byte) *eds.File { return withNodesOf(f.Parse(masked), f.Parse(m.restore(masked))) }
 	before := withNodesOf(f.Parse(m.text), f.File.File)
 	if len(before.Resources) == 0 {
-		return nil, errors.New("cannot edit this template, because a placeholder stands for more than a value; render it first")
+		return nil, hint.Errorf("cannot edit this template, because a placeholder stands for more than a value; render it first")
 	}
 	edited, err := author.Edit(m.text, before, load, pick, verb)
 	if err != nil {
@@ -132,7 +131,7 @@ func (f *File) editTemplate(m mask, pick func(*eds.Resource) bool, verb author.V
 	edited.Data = m.restore(masked)
 	edited.File = f.Parse(edited.Data)
 	if !slices.EqualFunc(wanted, edited.File.Resources, func(a, b *eds.Resource) bool { return proto.Equal(a.Assignment, b.Assignment) }) {
-		return nil, errors.New("cannot give the new host the placeholders of its neighbours; add it in an editor")
+		return nil, hint.Errorf("cannot give the new host the placeholders of the other hosts; add it in an editor")
 	}
 	return edited, nil
 }

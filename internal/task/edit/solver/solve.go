@@ -10,6 +10,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -47,7 +48,7 @@ func (e *UnreachableError) Error() string { return e.Reason }
 // ParseShare reads a percentage such as "10%" and returns it as a fraction.
 func ParseShare(text string) (float64, error) {
 	if strings.HasPrefix(text, "+") {
-		return 0, fmt.Errorf("share %q must not have a plus sign; give the new share, not an increase", text)
+		return 0, hint.Errorf("share %q must not have a plus sign; give the new share, not an increase", text)
 	}
 
 	percent, err := phrase.ParsePercent(text)

@@ -96,7 +96,7 @@ func ServeChange(w io.Writer, format string, s *ServeState, o layout.Options) er
 		}
 	}
 	if len(s.WeightsIgnored) > 0 {
-		fmt.Fprintf(&b, "note: Envoy ignores the locality weights of %s; to use them, pass --cluster FILE with %s\n",
+		fmt.Fprintf(&b, "note: Envoy ignores the locality weights of %s\n      to use them, pass --cluster FILE with %s\n",
 			layout.Printable(phrase.List(s.WeightsIgnored, phrase.Many)), remedy.DefaultLocalityWeights)
 	}
 	if len(s.KeptOver) > 0 {

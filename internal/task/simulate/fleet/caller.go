@@ -12,6 +12,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/task/simulate/scenario"
@@ -118,7 +119,7 @@ func (known Localities) Resolve(l simulate.LocalityID) (simulate.LocalityID, err
 	}
 	if len(matches) > 1 {
 		slices.Sort(matches)
-		return l, fmt.Errorf("zone %q is ambiguous; use one of %s", zone, strings.Join(matches, ", "))
+		return l, hint.Errorf("zone %q is ambiguous; use one of %s", zone, strings.Join(matches, ", "))
 	}
 	return resolved, nil
 }

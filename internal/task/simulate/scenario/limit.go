@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/traffic/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -18,7 +19,7 @@ const (
 
 func checkRouteRows(routes, rows int) error {
 	if routes > 1 && rows > maxRouteRows {
-		return fmt.Errorf("%w: the first %d routes list more than %d endpoints in total; choose some with --listener or --route, or simulate the clusters without --routes", lb.ErrLimit, routes, maxRouteRows)
+		return hint.Errorf("%w: the first %d routes list more than %d endpoints in total; choose some with --listener or --route, or simulate the clusters without --routes", lb.ErrLimit, routes, maxRouteRows)
 	}
 	return nil
 }
@@ -38,7 +39,7 @@ func checkTables(subjects []Subject) error {
 		}
 		entries += own
 		if err := s.Options.Budget.Check(entries); err != nil {
-			return fmt.Errorf("%w; choose one cluster with --name", err)
+			return hint.Errorf("%w; choose one cluster with --name", err)
 		}
 	}
 	return nil
@@ -57,10 +58,10 @@ func checkFailureCost(d Domain, analyses []*analysis) error {
 
 	if endpoints > maxFailureCost {
 		const format = "%w: --failures %s would simulate %.0f endpoints in total, and the limit is %d; %s"
-		return fmt.Errorf(format, lb.ErrLimit, d, endpoints, maxFailureCost, cheaperFailures(d, analyses))
+		return hint.Errorf(format, lb.ErrLimit, d, endpoints, maxFailureCost, cheaperFailures(d, analyses))
 	}
 	if err := budget.Check(int64(entries)); err != nil {
-		return fmt.Errorf("%w; --failures %s builds them for each failure, so %s", err, d, cheaperFailures(d, analyses))
+		return hint.Errorf("%w; --failures %s builds them for each failure, so %s", err, d, cheaperFailures(d, analyses))
 	}
 	return nil
 }

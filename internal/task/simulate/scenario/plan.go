@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/check/assertion"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -117,13 +118,13 @@ func (p *Plan) run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	}
 	traced := func(r *simulate.Result) bool { return len(r.Endpoints) > 0 || r.Untraced == 0 }
 	if p.Capacity > 0 && !slices.ContainsFunc(out.Results, traced) {
-		return nil, errors.New("--capacity: no request can be traced to an endpoint; run without --capacity to see why")
+		return nil, hint.Errorf("--capacity: no request can be traced to an endpoint; run without --capacity to see why")
 	}
 	decided := func(r *simulate.Result) bool {
 		return r.Untraced < 1-tolerance && r.Verdict != diag.NotApplicable
 	}
 	if p.MaxFailed != nil && !slices.ContainsFunc(out.Results, decided) {
-		return nil, errors.New("--max-failed: no request can be traced to an endpoint; run without --max-failed to see why")
+		return nil, hint.Errorf("--max-failed: no request can be traced to an endpoint; run without --max-failed to see why")
 	}
 	if p.Sweep != nil && !slices.ContainsFunc(out.NotSwept, Rejected) {
 		if err := unmatchedSweep(*p.Sweep, out); err != nil {

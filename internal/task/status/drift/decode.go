@@ -3,7 +3,6 @@ package drift
 import (
 	"cmp"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"hash/maphash"
 	"maps"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/admin/admindump"
 	"github.com/edsctl/edsctl/internal/admin/hoststatus"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -75,7 +75,7 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 	usesEDS := func(c clusterConfig) bool { return c.isEDS() }
 	needsEndpoints := !dump.CDS.Present || slices.ContainsFunc(slices.Collect(maps.Values(configs)), usesEDS)
 	if needsEndpoints && p.Hosts == nil && len(dumped) == 0 {
-		return errors.New("no endpoints found; save /config_dump?include_eds or /clusters")
+		return hint.Errorf("no endpoints found; save /config_dump?include_eds or /clusters")
 	}
 
 	d.decodeClusters(s, p, configs, dumped)

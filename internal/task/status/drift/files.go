@@ -2,7 +2,6 @@ package drift
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -49,7 +48,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string, listers
 
 	switch {
 	case len(resources) > 0 && len(endpointSlices) > 0:
-		return nil, errors.New("found both assignments and EndpointSlices; compare with one kind at a time")
+		return nil, hint.Errorf("found both assignments and EndpointSlices; compare with one kind at a time")
 	case len(endpointSlices) > 0:
 		return newSliceReference(endpointSlices, routes)
 	case len(resources) > 0, len(bootstrapsIn(files)) > 0:

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/internal/admin/admindump"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/files/gittree"
 	"github.com/edsctl/edsctl/internal/files/input"
 	"github.com/edsctl/edsctl/internal/project/workspace"
@@ -171,7 +172,7 @@ func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 	}
 	p.Hosts, err = admindump.Clusters(data)
 	if errors.Is(err, admindump.ErrNotClusters) {
-		return errors.New("not a JSON config dump or the output of /clusters; pass assignments with --against")
+		return hint.Errorf("not a JSON config dump or the output of /clusters; pass assignments with --against")
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/controlplane"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/text/document"
 	"github.com/edsctl/edsctl/internal/text/k8s"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -77,7 +78,7 @@ func (g *gatewayRoutes) backends(ctx context.Context, ref controlplane.RuleRef) 
 	}
 	backends := slices.Concat(pick(route.Backends(ref.Route.Namespace), ref.Rule)...)
 	if backends = pick(backends, ref.Backend); len(backends) == 0 {
-		return nil, fmt.Errorf("the %s has no such rule or backend; the proxy may have an earlier version of it", route.Kind)
+		return nil, hint.Errorf("the %s has no such rule or backend; the proxy may have an earlier version of it", route.Kind)
 	}
 	return slices.DeleteFunc(backends, func(b k8s.Backend) bool { return b.Disabled }), nil
 }

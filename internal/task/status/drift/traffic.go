@@ -10,6 +10,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/hint"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/internal/traffic/outage"
@@ -126,7 +127,7 @@ func (s *snapshot) predictSubset(c *cluster, match map[string]any) (*simulate.Re
 	case c.definition == nil:
 		result.Notes = diag.Notes{{Text: "traffic shares assume round robin with default settings, because the cluster's definition is unknown"}}
 	case !c.detail.Has(eds.ShowsPolicy) && usesLocalityWeights(c.definition, options.EnvoyVersion):
-		return nil, errors.New("traffic cannot be predicted without locality weights; save /config_dump?include_eds")
+		return nil, hint.Errorf("traffic cannot be predicted without locality weights; save /config_dump?include_eds")
 	}
 	if s.dynamicRuntime {
 		result.AddNotes(diag.Note{Text: "traffic shares ignore runtime values from disk or RTDS"})

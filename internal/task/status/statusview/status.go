@@ -225,7 +225,7 @@ func differenceWords(c drift.Change) (kind, detail string) {
 		c = c.Readable()
 		values := "differs"
 		if c.Actual != c.Expected {
-			values = fmt.Sprintf("is %s; expected %s", cmp.Or(c.Actual, "unset"), cmp.Or(c.Expected, "unset"))
+			values = fmt.Sprintf("is %s instead of %s", cmp.Or(c.Actual, "unset"), cmp.Or(c.Expected, "unset"))
 		}
 		return "changed", strings.TrimSpace(c.Address + c.Locality + " " + c.Field + " " + values)
 	}

@@ -369,7 +369,7 @@ func (d *diagnosis) explainNoListener() error {
 	switch {
 	case shown:
 	case d.Listener != "" && len(listeners) > 0:
-		return QuestionError{fmt.Errorf("--listener: unknown listener %q; available listeners: %s", d.Listener, phrase.List(listeners, phrase.Many))}
+		return QuestionError{hint.Errorf("--listener: unknown listener %q; available listeners: %s", d.Listener, phrase.List(listeners, phrase.Many))}
 	case len(d.findings.Findings) > 0 || d.hasLogs() || len(d.proxies) > 0:
 		d.gap("the way of the request, because the input shows no listener for it", saveDump)
 	default:
