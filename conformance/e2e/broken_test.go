@@ -237,7 +237,7 @@ func TestOutdatedCluster(t *testing.T) {
 	current.serve(lds, rigListener).serve(eds, rigAssignment).serve(cds, rigCluster, inline)
 	status().want(t, 0)
 	current.serve(cds, rigCluster+"lb_policy: RANDOM", replace(inline, "$BACKEND", "1"))
-	status().want(t, 1, "cluster.lb_policy is ROUND_ROBIN; expected RANDOM", "missing  127.0.0.1:1")
+	status().want(t, 1, "cluster.lb_policy is ROUND_ROBIN instead of RANDOM", "missing  127.0.0.1:1")
 }
 
 // TestCountedRejections checks that the control plane settles what Envoy only counts.

@@ -308,7 +308,7 @@ func TestUnknownName(t *testing.T) {
 	}
 	address := base.atAddress(t, ordinaryADS)
 	expectEventually(t, `note: no answer yet for "wbe"; did you mean "web"\?`, "fetch", address+"/wbe", "--timeout=50s")
-	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node; did you mean "web"\?`, "watch", address+"/wbe")
+	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node\n +did you mean "web"\?`, "watch", address+"/wbe")
 	expectRun(t, exit.Unanswered, `"we" for the node "edsctl"; did you mean "web"\?`, "fetch", address+"/we")
 	expectRun(t, exit.Unanswered, "add --as grpc", "fetch", address+"/shop:50051")
 	expectRun(t, exit.Unanswered, `did you mean "web"`, "fetch", address+"/wbe", "--transport=delta")

@@ -45,7 +45,7 @@ func TestExpiredWaitIsReported(t *testing.T) {
 		{[]string{"validate"}, "not checked: clusters"},
 		{[]string{"validate", "-o", "json"}, `"unchecked": \[ "clusters" \]`},
 		{[]string{"fetch", "-o", "table"}, "not checked: clusters"},
-		{[]string{"diff", "--gate=strict", saved}, "^PASS: [^:]*; not checked: clusters"},
+		{[]string{"diff", "--gate=strict", saved}, `^PASS: [^:]* \(not checked: clusters`},
 	} {
 		screen, code := screenOf(t, append(tt.args, server, shortWait)...)
 		if code != exit.OK || !matchesUnwrapped(tt.want, screen) {

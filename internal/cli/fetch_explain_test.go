@@ -62,12 +62,14 @@ func TestWatchGivesTheCauseOfASilenceOnce(t *testing.T) {
 	address, stop := serveStream(t, play(nil))
 	defer stop()
 
-	expectEventually(t, `node "edsctl"; likely cause: many servers ignore unknown nodes
+	expectEventually(t, `node "edsctl"
+ +likely cause: many servers ignore unknown nodes
 hint: pass the proxy's --node-id, or its bootstrap:
       edsctl fetch \S+ web --plaintext --bootstrap FILE
 hint: the server may have no assignment named "web"
 hint: a snapshot cache .* try --transport delta
-.* stalled: no assignment arrived in time; the client has no endpoints for it
+.* stalled: no assignment arrived in time
+ +the client has no endpoints for it
 `, "watch", address, "web")
 }
 
@@ -127,7 +129,7 @@ func TestRefusalOfClustersIsSaidOnce(t *testing.T) {
 		{"validate @", "not checked: clusters", false},
 		{"simulate @/web", "no --cluster", false},
 		{"simulate @", "no --cluster", false},
-		{"diff @/web @/web", "no differences found; not checked: clusters", false},
+		{"diff @/web @/web", `no differences found \(not checked: clusters\)`, false},
 		{"why @/web", "not checked: clusters", false},
 		{"why @/web -o json", "clusters, which the server does not supply", false},
 		{"why @/web --endpoint 192.0.2.9", "not checked: clusters", false},

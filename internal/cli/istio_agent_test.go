@@ -56,7 +56,7 @@ func TestIstioAgentNeedsConsent(t *testing.T) {
 		{"status", dump, "--against=xds://"},
 		{"why", dump, "xds://"},
 	} {
-		expectRun(t, exit.Usage, "disconnects the pod's proxy; pass --allow-lockout .* hint: .*admin port.*istiod", append(args, agent)...)
+		expectRun(t, exit.Usage, "disconnects the pod's proxy pass --allow-lockout .* hint: .*admin port.*istiod", append(args, agent)...)
 	}
 	if n := streams.Load(); n != 0 {
 		t.Errorf("%d streams, want none", n)

@@ -13,7 +13,7 @@ type panickingWriter struct{}
 
 func (panickingWriter) Write([]byte) (int, error) { panic("broken") }
 
-func TestPanicIsReportedInOneLine(t *testing.T) {
+func TestPanicIsReportedBriefly(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, debug, flag string
@@ -37,11 +37,11 @@ func TestPanicIsReportedInOneLine(t *testing.T) {
 				t.Errorf("exit code %d, want %d", code, exit.Failure)
 			}
 			got := stderr.String()
-			if !strings.Contains(got, "edsctl: internal error: broken; this is a bug") {
+			if !strings.Contains(got, "edsctl: internal error: broken\n      this is a bug") {
 				t.Errorf("the panic is not reported:\n%s", got)
 			}
 			hasStack := strings.Contains(got, "panickingWriter.Write")
-			if hasStack != c.wantStack || !hasStack && strings.Count(got, "\n") != 1 {
+			if hasStack != c.wantStack || !hasStack && strings.Count(got, "\n") != 2 {
 				t.Errorf("want a stack trace: %v; got:\n%s", c.wantStack, got)
 			}
 		})

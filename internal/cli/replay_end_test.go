@@ -51,7 +51,7 @@ func TestClosingLineOfReplay(t *testing.T) {
 		db    = web.with("web", "db")
 	)
 	const provided = ", lb_policy: CLUSTER_PROVIDED"
-	const rejectedCluster = "Checked 1 cluster and 1 assignment: 1 error at the end. Envoy rejects the cluster."
+	const rejectedCluster = "Checked 1 cluster and 1 assignment: 1 error at the end. Envoy rejects the cluster, and validation failed."
 
 	for name, c := range map[string]struct {
 		later []resourceSet
@@ -62,7 +62,7 @@ func TestClosingLineOfReplay(t *testing.T) {
 		"calm":                {nil, "", 0, "Checked 1 assignment: no problems found. Envoy accepts it."},
 		"mended":              {[]resourceSet{bad, good}, "", 0, "Checked 1 assignment: 1 earlier error, and no problems at the end. Envoy accepts it."},
 		"no events printed":   {[]resourceSet{bad, good}, "-o yaml", 0, ": no problems found."},
-		"not mended":          {[]resourceSet{bad}, "", 1, ": 1 error at the end. Envoy rejects it."},
+		"not mended":          {[]resourceSet{bad}, "", 1, ": 1 error at the end. Envoy rejects it, and validation failed."},
 		"a warning is over":   {[]resourceSet{twice, good}, "--fail-on warning -o ndjson", 0, ": 1 earlier warning, and no problems at the end."},
 		"a warning stays":     {[]resourceSet{bad, twice}, "", 0, ": 1 earlier error, and 1 warning at the end."},
 		"removed":             {[]resourceSet{bad, db, good.with("web", "db")}, "", 0, ": 1 earlier error, and no problems at the end."},

@@ -122,10 +122,11 @@ func TestReportThatFitsRepeatsNothing(t *testing.T) {
 func TestLongMessageBreaksBetweenWords(t *testing.T) {
 	t.Parallel()
 	file := writeThreeZones(t)
-	args := []string{"edit", file, "shift", "zone=us-east-1a", "0%"}
+	args := []string{"edit", file, "shift", "zone=us-east-1a", "0.000000000000%"}
 	want := []string{
-		"edsctl: shift: a share of 0% needs a weight of 0, which is not valid; use",
-		"      drain or remove",
+		"edsctl: shift: a share of 0.000000000000% needs a weight of 0, which is",
+		"      not valid",
+		"      use drain or remove",
 		"hint: to send them no traffic, run: edsctl edit " + file + " drain zone=us-east-1a",
 	}
 	if got := onTerminal(t, 24, args...); !slices.Equal(got, want) {
@@ -133,7 +134,7 @@ func TestLongMessageBreaksBetweenWords(t *testing.T) {
 	}
 
 	_, piped, _ := runMainWithEnv(t, map[string]string{"COLUMNS": "80"}, args...)
-	if piped != joinWords(want[:2]...)+"\n"+want[2]+"\n" {
+	if piped != joinWords(want[:2]...)+"\n"+want[2]+"\n"+want[3]+"\n" {
 		t.Errorf("in a pipe:\n%s", piped)
 	}
 }
@@ -144,7 +145,7 @@ func TestEndingsAboutProxies(t *testing.T) {
 	for _, c := range []struct{ command, proxy, ending string }{
 		{"why", "rejected", `The first cause again: requests fail: [^[]+ \[rejected\] Also: not applied: [^[]+ \[rejected\]`},
 		{"status", "unparsable", `--against .* 1 proxy: 1 rejected`},
-		{"validate --name web", "drained", `Envoy accepts them\. Review the notes\.`},
+		{"validate --name web", "drained", `but the client may not serve all requests\. Envoy accepts them\.`},
 		{"validate --name web", "healthy", `Envoy accepts them\.`},
 	} {
 		base := filepath.Join(dir, c.proxy)

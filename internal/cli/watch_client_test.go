@@ -130,7 +130,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withHost("bad", "host.example"), withEndpoints("a", 1, 1)}},
 				{held: held{withHost("bad", "host.example"), withEndpoints("a", 2, 1)}},
 			},
-			want: []string{"bad  -  1 endpoint", "a  -  1 endpoint", "a  -  +10.0.0.1:80; 50% of Envoy's traffic moves"},
+			want: []string{"bad  -  1 endpoint", "a  -  1 endpoint", "a  -  +10.0.0.1:80, and 50% of Envoy's traffic moves"},
 		},
 		{
 			name: "what is gone, and what never was", args: []string{"a", "b", "--max-updates", "3"},
@@ -143,7 +143,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("b", 1, 1), withEndpoints("a", 2, 1)}},
 			},
 			want: []string{
-				"a  -  1 endpoint", "b  -  stalled: the client does not have it; did you mean 'a'?", "a  -  removed: the client no longer has it", "b  -  1 endpoint",
+				"a  -  1 endpoint", "b  -  stalled: the client does not have it", "            did you mean 'a'?", "a  -  removed: the client no longer has it", "b  -  1 endpoint",
 				"a  -  2 endpoints",
 			},
 		},
@@ -153,7 +153,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("service", 1, 1)}, clusters: map[string]string{"service": "cluster"}},
 				{held: held{withEndpoints("service", 2, 1)}, clusters: map[string]string{"service": "cluster"}},
 			},
-			want: []string{"service  -  1 endpoint", "service  -  +10.0.0.1:80; 50% of Envoy's traffic moves"},
+			want: []string{"service  -  1 endpoint", "service  -  +10.0.0.1:80, and 50% of Envoy's traffic moves"},
 		},
 		{
 			name: "until, by the name of a cluster and of another's assignment", args: []string{"mail", "--until", "size(endpoints) >= 2"},
@@ -161,7 +161,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("mail", 2, 1), withEndpoints("eds", 1, 1)}, clusters: map[string]string{"mail": "relay", "eds": "mail"}},
 				{held: held{withEndpoints("mail", 2, 1), withEndpoints("eds", 2, 1)}, clusters: map[string]string{"mail": "relay", "eds": "mail"}},
 			},
-			want: []string{"mail  -  2 endpoints", "eds  -  1 endpoint", "eds  -  +10.0.0.1:80; 50% of Envoy's traffic moves"},
+			want: []string{"mail  -  2 endpoints", "eds  -  1 endpoint", "eds  -  +10.0.0.1:80, and 50% of Envoy's traffic moves"},
 		},
 		{
 			name: "until, of all that come by EDS", args: []string{"--until", "size(endpoints) >= 2"},
@@ -177,8 +177,8 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("a", 1, 1)}}, {down: true}, {down: true}, {held: held{withEndpoints("a", 2, 1)}},
 			},
 			want: []string{
-				"a  -  1 endpoint", "-  -  disconnected: /config_dump: HTTP status 503: away; reconnecting", "-  -  connected: ADDRESS",
-				"a  -  +10.0.0.1:80; 50% of Envoy's traffic moves",
+				"a  -  1 endpoint", "-  -  disconnected: /config_dump: HTTP status 503: away (reconnecting)", "-  -  connected: ADDRESS",
+				"a  -  +10.0.0.1:80, and 50% of Envoy's traffic moves",
 			},
 		},
 	}
@@ -188,9 +188,7 @@ func TestWatchAdmin(t *testing.T) {
 			addr, _ := serveAdmin(t, tt.polls)
 			stdout, stderr, code := runMain(t, append([]string{"watch", "--admin", addr, "--refresh-delay", "100ms"}, tt.args...)...)
 			got := untimed(strings.ReplaceAll(stdout, addr, "ADDRESS"))
-			for i := range got {
-				got[i], _, _ = strings.Cut(got[i], "; error: ")
-			}
+			got = slices.DeleteFunc(got, isErrorBelowUpdate)
 			if diff := cmp.Diff(tt.want, got); diff != "" || code != 0 {
 				t.Errorf("exit code %d, %s(-want +got):\n%s", code, stderr, diff)
 			}
@@ -257,12 +255,11 @@ func TestWatchCSDS(t *testing.T) {
 		t.Errorf("got %d warnings of no-usable-endpoint, want one for each name:\n%s", n, stdout)
 	}
 	got := slices.DeleteFunc(untimed(stdout), func(line string) bool { return strings.Contains(line, "  warning: ") })
-	for i := range got {
-		got[i], _, _ = strings.Cut(got[i], "; error: ")
-	}
+	got = slices.DeleteFunc(got, isErrorBelowUpdate)
+	const noUpstream = "            gRPC has no healthy upstream for 100%"
 	want := []string{
-		"bad  1  1 endpoint; gRPC has no healthy upstream for 100%", "a  -  stalled: the client does not have it", "a  1  1 endpoint; gRPC has no healthy upstream for 100%",
-		"bad  -  removed: the client no longer has it", `a  -  error: the gRPC client rejected version "2" of assignment "a", and keeps the previous version: priority 0 missing`, "a  1  +10.0.0.1:80; 0% of gRPC's traffic moves; gRPC has no healthy upstream for 100%",
+		"bad  1  1 endpoint", noUpstream, "a  -  stalled: the client does not have it", "a  1  1 endpoint", noUpstream,
+		"bad  -  removed: the client no longer has it", `a  -  error: the gRPC client rejected version "2" of assignment "a", and keeps the previous version: priority 0 missing`, "a  1  +10.0.0.1:80, and 0% of gRPC's traffic moves", noUpstream,
 	}
 	if diff := cmp.Diff(want, got); diff != "" || code != 0 {
 		t.Errorf("exit code %d, %s(-want +got):\n%s", code, stderr, diff)
@@ -298,3 +295,5 @@ func TestClientHints(t *testing.T) {
 		}
 	}
 }
+
+func isErrorBelowUpdate(line string) bool { return strings.HasPrefix(line, "            error: ") }

@@ -146,7 +146,7 @@ func TestWatchLines(t *testing.T) {
 		{`nonce=3$`, sotw(eds, "4", "4", withEndpoints("a", 1, 1), withEndpoints("bad", 2, 1))},
 		{`nonce=4$`, sotw(eds, "5", "5", withEndpoints("a", 1, 1), withHost("bad", "other.example"))},
 	}
-	const refusal = `; envoy rejects it and keeps the previous version; error: `
+	const refusal, cause = ", but envoy rejects it and keeps the previous version", "            error: "
 	tests := []struct {
 		name  string
 		args  []string
@@ -205,8 +205,8 @@ func TestWatchLines(t *testing.T) {
 		{
 			name: "what is refused is told once", args: []string{"a", "bad", "--max-updates", "7"}, steps: refused,
 			want: []string{
-				"a  1  1 endpoint", "bad  1  1 endpoint" + refusal, "a  2  +10.0.0.1:80; 50% of Envoy's traffic moves", "a  3  -10.0.0.1:80; 50% of Envoy's traffic moves",
-				"bad  3  1 endpoint" + refusal, "bad  4  2 endpoints", "bad  5  3 changes" + refusal,
+				"a  1  1 endpoint", "bad  1  1 endpoint" + refusal, cause, "a  2  +10.0.0.1:80, and 50% of Envoy's traffic moves", "a  3  -10.0.0.1:80, and 50% of Envoy's traffic moves",
+				"bad  3  1 endpoint" + refusal, cause, "bad  4  2 endpoints", "bad  5  3 changes" + refusal, cause,
 				"            +other.example:80", "            -10.0.0.0:80", "            -10.0.0.1:80",
 			},
 		},
@@ -218,13 +218,13 @@ func TestWatchLines(t *testing.T) {
 			},
 			want: []string{
 				"a  1  1 endpoint", "a  2  update: envoy rejects it and keeps the previous version: the bytes are not a ClusterLoadAssignment: cannot parse invalid wire-format data [resource-not-unpackable]",
-				"a  4  +10.0.0.1:80; 50% of Envoy's traffic moves",
+				"a  4  +10.0.0.1:80, and 50% of Envoy's traffic moves",
 			},
 		},
 		{
 			name: "control characters", args: []string{"a", "b", "--max-updates", "2"},
 			steps: []step{{`^eds`, failing}, {`nonce=1$`, sotw(eds, "2\n", "2", withEndpoints("a", 2, 1))}},
-			want:  []string{"a  1  1 endpoint", "b  1  error: NotFound: no such \\x1b[31mthing", "a  2   +10.0.0.1:80; 50% of Envoy's traffic moves"},
+			want:  []string{"a  1  1 endpoint", "b  1  error: NotFound: no such \\x1b[31mthing", "a  2   +10.0.0.1:80, and 50% of Envoy's traffic moves"},
 		},
 	}
 	for _, tt := range tests {
@@ -236,8 +236,8 @@ func TestWatchLines(t *testing.T) {
 			// This warning comes only if the run lasts for a second.
 			got := slices.DeleteFunc(untimed(stdout), func(line string) bool { return strings.Contains(line, "the server sends no assignment named") })
 			for i, line := range got {
-				if at := strings.Index(line, "; error: "); at >= 0 {
-					got[i] = line[:at+len("; error: ")]
+				if strings.HasPrefix(line, cause) {
+					got[i] = cause
 				}
 			}
 			if diff := cmp.Diff(tt.want, got); diff != "" || code != 0 {
@@ -273,7 +273,7 @@ func TestReplayLikeWatch(t *testing.T) {
 		t.Fatalf("watch ends with %d: %s", code, stderr)
 	}
 	replayed, stderr, code := runMain(t, "replay", recording, "-o", "table")
-	if diff := cmp.Diff(untimed(watched), untimed(replayed)); diff != "" || code != 0 || len(untimed(replayed)) != 7 {
+	if diff := cmp.Diff(untimed(watched), untimed(replayed)); diff != "" || code != 0 || len(untimed(replayed)) != 8 {
 		t.Errorf("exit code %d, %s(-watch +replay):\n%s\nreplayed:\n%s", code, stderr, diff, replayed)
 	}
 	given, stderr, code := runMain(t, "replay", recording, "-o", "yaml")

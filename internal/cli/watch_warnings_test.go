@@ -101,7 +101,7 @@ func TestWatchWarnsWhenARuleBeginsToApply(t *testing.T) {
 	defer stop()
 
 	args := append([]string{"watch", "--server", address, "--plaintext", "--cluster-wait=0", "--max-updates=20"}, names...)
-	stdout := expectRun(t, 0, `a 1 warning: .*\[panic-ignores-health\]; 5 assignments.* a 4 warning: .*\[panic-ignores-health\]; 5 assignments`, args...)
+	stdout := expectRun(t, 0, `a 1 warning: .*\[panic-ignores-health\] 5 assignments.* a 4 warning: .*\[panic-ignores-health\] 5 assignments`, args...)
 	if n := strings.Count(stdout, "[panic-ignores-health]"); n != 2 {
 		t.Errorf("got %d warnings, want 2:\n%s", n, stdout)
 	}
