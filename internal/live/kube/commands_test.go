@@ -125,7 +125,7 @@ func TestOtherCommands(t *testing.T) {
 	c.run("validate k8s://shop/deployment/web -o json", 0, "k8s://shop/web-0", "k8s://shop/web-1", "k8s://shop/web-2", `not running: "web-3"`)
 	c.run("validate k8s://shop/web-1 k8s://shop/gone", 3, `k8s://shop/gone: no pod "gone"`)
 	c.run("diff k8s://shop/web-1/cart.shop k8s://shop/web-2", 1, "192.0.2.2:8080")
-	c.run("fetch --admin k8s://shop/deployment/web", 0, "192.0.2.2", "has 3 proxies; reading only k8s://shop/web-1")
+	c.run("fetch --admin k8s://shop/deployment/web", 0, "192.0.2.2", "has 3 proxies reading only k8s://shop/web-1")
 	c.run("watch --admin k8s://shop/web-1/cart.shop --until size(endpoints)==2", 0, "cart.shop")
 	c.run("create --endpoint-slice k8s://shop/service/cart", 0, "cluster_name: cart", "192.0.2.1", "192.0.2.2", "!192.0.2.9")
 	c.run("create --endpoint-slice k8s://shop", 3, "several services: shop/cart, shop/db")
