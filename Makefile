@@ -24,6 +24,8 @@ RACE ?= ./pkg/edscheck ./pkg/validate $(addprefix ./internal/,cli cmdutil/connec
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
 # The packages below internal and pkg whose Go files have uncommitted changes.
 CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git --no-optional-locks status --porcelain --no-renames -uall -- 'internal/*.go' 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
+# A full run also tests the programs that measure edsctl, each of which takes seconds to link.
+TESTED = $(if $(FULL),./...,./cmd/... ./internal/... ./pkg/...)
 # One more package runs than there are cores, because some tests mostly wait.
 TEST_JOBS ?= $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)
 # GOGC saves much of the time of the compiler, the linker and the tests, and GOMEMLIMIT bounds the memory that this costs.
@@ -51,7 +53,7 @@ build-istio:
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
 # go vet would first analyse all of Envoy's API, so its checks are left to make lint.
 test:
-	$(GO_TEST) -skip '$(OUTSIDE_INPUTS)' ./...
+	$(GO_TEST) -skip '$(OUTSIDE_INPUTS)' $(TESTED)
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
 # The changed packages, and the three that test whole commands and reports. Linking the tests of all packages would take minutes.
