@@ -91,12 +91,15 @@ func simulateInAllFormats(t *testing.T, input string, flags []string) (r simulat
 		regexp.MustCompile(`<[^>]*>`).ReplaceAllString(lead, ""),
 		strings.NewReplacer("- **", "", ":**", "", "**", "", `\`, "").Replace(markdown),
 	} {
-		if !slices.Equal(strings.Fields(html.UnescapeString(other)), strings.Fields(head)) {
+		if !slices.Equal(wordsOf(html.UnescapeString(other)), wordsOf(head)) {
 			t.Errorf("%q: the formats differ:\n%s\n%s", flags, head, other)
 		}
 	}
 	return report.Results[0], text
 }
+
+// wordsOf ignores the semicolons between facts, for which text has line breaks.
+func wordsOf(text string) []string { return strings.Fields(strings.ReplaceAll(text, "; ", " ")) }
 
 // claimIn returns the heading of a text on one line, without the name of the cluster and the place.
 func claimIn(text string) string {

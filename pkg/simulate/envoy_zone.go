@@ -38,7 +38,7 @@ func envoyZoneAware(in *envoy.Input, e *envoy.Result) ZoneAware {
 		if last := len(z.ResidualCapacity) - 1; z.ResidualCapacity[last] == 0 {
 			rest = "no zone has spare capacity, so the rest go to a random zone"
 		}
-		out.Reason = fmt.Sprintf("%s of the requests stay in the local zone; %s", phrase.Share(float64(z.LocalPercent)/10000), rest)
+		out.Reason = fmt.Sprintf("%s of the requests stay in the local zone, and %s", phrase.Share(float64(z.LocalPercent)/10000), rest)
 	}
 	if z.EnabledPercent < 100 {
 		out.Reason += fmt.Sprintf("; routing_enabled applies this to %d%% of the requests", z.EnabledPercent)
@@ -103,9 +103,9 @@ func zoneMissing(in *envoy.Input, e *envoy.Result) string {
 	case "cluster too small":
 		return fmt.Sprintf(": the number of healthy endpoints in priority 0 is %d, but min_cluster_size is %d", e.ZoneAware.Healthy, minClusterSize(in))
 	case "one upstream locality":
-		return fmt.Sprintf(": priority 0 needs endpoints in at least 2 localities; found %d", e.ZoneAware.Localities)
+		return fmt.Sprintf(": priority 0 needs endpoints in at least 2 localities, but has them in %d", e.ZoneAware.Localities)
 	case "one local locality":
-		return fmt.Sprintf(": the local cluster needs endpoints in at least 2 localities; found %d", e.ZoneAware.LocalLocalities)
+		return fmt.Sprintf(": the local cluster needs endpoints in at least 2 localities, but has them in %d", e.ZoneAware.LocalLocalities)
 	case "no local host in own locality":
 		if in.NodeLocality == nil {
 			return ": the node's locality is not set"

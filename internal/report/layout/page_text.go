@@ -148,7 +148,9 @@ func (t *TextWriter) facts(list Facts) {
 		if t.Width > 0 {
 			text = breakBetween(f.items, t.Width-textwrap.Width(prefix))
 		}
-		t.Wrapped(prefix, text, 0, t.Width)
+
+		first, further := phrase.Facts(text)
+		t.Wrapped(prefix, strings.Join(append([]string{first}, further...), "\n"), 0, t.Width)
 	}
 }
 

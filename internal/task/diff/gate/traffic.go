@@ -186,7 +186,7 @@ func shiftReason(r *result.Result, h trafficHarm, maxShift *float64) result.Reas
 		return shift.ForReview(result.CheckCapacity)
 	}
 
-	shift.Message += "; the limit is " + phrase.ExactPercent(*maxShift)
+	shift.Message += ", but the limit is " + phrase.ExactPercent(*maxShift)
 	if shift.Display.Text != "" {
 		shift.Display.Text += ", so all of them move, but the limit is " + phrase.ExactPercent(*maxShift)
 	}

@@ -79,7 +79,7 @@ func TestShiftOfTheWorseLocalityMode(t *testing.T) {
 		want                   string
 	}{
 		{9, 1, "if the cluster is locality-weighted, 40% of"},
-		{9, 3, "25% of the traffic of web moves; the limit is 10%; with locality weights, the share is 40%"},
+		{9, 3, "25% of the traffic of web moves, but the limit is 10%, and with locality weights, the share is 40%"},
 		{3, 9, "40% of"},
 		{3, 3, "25% of"},
 	} {

@@ -78,5 +78,5 @@ const (
 	// IfLocalityWeighted precedes a harm that occurs only with locality weights.
 	IfLocalityWeighted = "if the cluster is locality-weighted, "
 	// WithLocalityWeights follows a harm that occurs in any case, and precedes its larger figure.
-	WithLocalityWeights = "; with locality weights, "
+	WithLocalityWeights = ", and with locality weights, "
 )

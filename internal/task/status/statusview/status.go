@@ -54,7 +54,11 @@ func Write(w io.Writer, format string, r *drift.Report, o layout.Options) error 
 }
 
 func (p *statusPage) prose(indent, text string) {
-	p.Add(layout.Paragraph{Prefix: indent, Text: layout.Plain(text), Hang: 2, Wrap: layout.WrapOnTerminal})
+	answer, further := phrase.Facts(text)
+	p.Add(layout.Paragraph{Prefix: indent, Text: layout.Plain(answer), Hang: 2, Wrap: layout.WrapOnTerminal})
+	for _, fact := range further {
+		p.Add(layout.Paragraph{Prefix: indent + "  ", Text: layout.Plain(fact), Hang: 2, Wrap: layout.WrapOnTerminal})
+	}
 }
 
 // listSome adds the first items, and counts the others in a unit.
