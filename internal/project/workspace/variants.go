@@ -97,7 +97,7 @@ func (w *Workspace) resourcesNamed(name string, files []string) (found []*eds.Re
 func (w *Workspace) nearerVariant(l Loaded, h hop, namesakes []*eds.Resource) (_ Variant, isFound bool) {
 	options := []Variant{{file: h.found}}
 	for _, r := range namesakes {
-		if file := rivalFile(l, h, r); file != "" && w.scope.RealPath(file) != w.scope.RealPath(h.found) {
+		if file := rivalFile(l, h, r); file != "" && w.scope.RealPath(file) != w.scope.RealPath(h.found) && !w.areOrdered(file, h.found) {
 			options = append(options, Variant{Resource: r, Of: l, doubted: h, file: file})
 		}
 	}
@@ -113,6 +113,11 @@ func (w *Workspace) nearerVariant(l Loaded, h hop, namesakes []*eds.Resource) (_
 	}
 	nearest := plan.Nearest(placeOf(l.By.Name), options, func(v Variant) plan.Place { return placeOf(v.file) })[0]
 	return nearest, nearest.Resource != nil
+}
+
+// areOrdered reports whether the settings already say which of two files a reference to their name means.
+func (w *Workspace) areOrdered(a, b string) bool {
+	return path.Base(a) == path.Base(b) && len(w.EnvironmentsListing(a)) > 0 && len(w.EnvironmentsListing(b)) > 0
 }
 
 // inexactHops returns the references to an assignment's file, and to its cluster's CDS file, that needed a search.
