@@ -50,7 +50,7 @@ func (c *Comparison) pairAssignments() (updates []*Update) {
 		c.Compared.recordAssignment(c.Old, u.Old, u.New)
 		c.Compared.recordAssignment(c.New, u.New, u.Old)
 		u.OtherDifferences = c.remainingDifferences(u.Pair)
-		u.AbandonedBy = abandonedLoader(u.OldUse, u.NewUse, c.BothWhole())
+		u.AbandonedBy = c.abandonedLoader(u.OldUse, u.NewUse)
 		u.IgnoresDrops = !c.BothWhole() && u.staysBehindTCP() // ShareContext may forget a proxy
 		source.AlignClusters(u.Old, u.New)
 		workspace.ShareContext(u.OldUse, u.NewUse, c.Profile)

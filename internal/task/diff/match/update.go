@@ -5,6 +5,7 @@ import (
 	"path"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/model/protodiff"
 	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
@@ -44,19 +45,22 @@ func (u *Update) staysBehindTCP() bool {
 	return !u.NewUse.HasOwnCluster() && !u.NewUse.Deployment.HasHTTPUser(u.New)
 }
 
-// abandonedLoader returns the file outside the inputs that loaded an assignment, if the assignment's file was renamed and nothing
-// loads it now. A named file can be a copy under any name, so only whole sides count.
-func abandonedLoader(was, now *workspace.Assignment, isWhole bool) string {
-	if !isWhole || was == nil || now == nil {
+// abandonedLoader returns the file that loaded an assignment, if the assignment's file was renamed and nothing loads it now. That is
+// a file outside the inputs, or the cluster's, if only the name of the assignment still links them in their environment.
+// A named file can be a copy under any name, so only whole sides count.
+func (c *Comparison) abandonedLoader(was, now *workspace.Assignment) string {
+	if !c.BothWhole() || was == nil || now == nil || path.Base(was.File) == path.Base(now.File) {
 		return ""
+	}
+	if now.Cluster == nil {
+		return was.ContextFile()
 	}
 
-	isStillLoaded := now.Cluster != nil
-	keepsName := path.Base(was.File) == path.Base(now.File)
-	if isStillLoaded || keepsName {
-		return ""
+	readsFile := envoyapi.SourceFile(now.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()) != ""
+	if c.FilesArePositions && readsFile && was.IsLoadedByPath() && !now.IsLoadedByPath() {
+		return now.Cluster.File
 	}
-	return was.ContextFile()
+	return ""
 }
 
 // groundwork is the part of an update's comparison that only reads its resources. Each function does its work once, in the
