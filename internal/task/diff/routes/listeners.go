@@ -141,7 +141,7 @@ func (c *Comparer) CompareProxies() error {
 		}
 
 		before, after, oneSided := c.comparedListeners(p)
-		before, after = withoutRoutes(c.Old, before, isRequested), withoutRoutes(c.New, after, wasRequested)
+		before, after = c.withoutRoutes(c.Old, before, isRequested), c.withoutRoutes(c.New, after, wasRequested)
 		skipped = append(skipped, oneSided...)
 		bothHaveListeners := len(before) > 0 && len(after) > 0
 		pairs := pairListeners(before, after)
@@ -184,10 +184,17 @@ func (c *Comparer) CompareProxies() error {
 
 // withoutRoutes leaves out the route configurations without a listener that the other side has requested. They would seem to be
 // added or removed, although only a listener has changed.
-func withoutRoutes(s *side.Index, listeners []*listener, requested map[match.RoutesID]bool) []*listener {
-	return slices.DeleteFunc(listeners, func(l *listener) bool {
-		return l.message == nil && requested[match.RoutesID{File: s.PairedName(l.at.File), Name: l.chains[0].config.GetName()}]
-	})
+func (c *Comparer) withoutRoutes(s *side.Index, listeners []*listener, requested map[match.RoutesID]*routev3.RouteConfiguration) (kept []*listener) {
+	for _, l := range listeners {
+		config := l.chains[0].config
+		switch other := requested[match.RoutesID{File: s.PairedName(l.at.File), Name: config.GetName()}]; {
+		case l.message != nil || other == nil:
+			kept = append(kept, l)
+		case proto.Equal(config, other):
+			recordListeners(c.Compared, l)
+		}
+	}
+	return kept
 }
 
 func pairListeners(before, after []*listener) []pairing.Pair[listener] {
