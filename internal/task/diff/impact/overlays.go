@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 	"github.com/edsctl/edsctl/internal/task/diff/side"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // This file advises a project with a shared base to declare its environments. It decides nothing.
@@ -28,10 +27,13 @@ func overlayNotes(report *result.Report, now side.Side) diag.Notes {
 		return nil
 	}
 
+	hasNamesake := func(r *result.Result) bool {
+		return slices.ContainsFunc(now.Files, func(f *workspace.File) bool { return hasListener(f, r.Name) })
+	}
 	var advice string
 	if base, paths := guessEnvironments(now); len(paths) > 0 {
 		advice = fmt.Sprintf("if %s is a shared base, add %s to .edsctl.yaml", base, deployment.Declaration(paths))
-	} else if slices.ContainsFunc(losses, func(r *result.Result) bool { return hasListener(now, r.Name) }) {
+	} else if slices.ContainsFunc(losses, hasNamesake) {
 		advice = "if several proxies share files, list the files of each in .edsctl.yaml, as in " + deployment.Declaration(map[string][]string{"NAME": {"SHARED", "OWN"}})
 	} else {
 		return nil
@@ -40,11 +42,6 @@ func overlayNotes(report *result.Report, now side.Side) diag.Notes {
 	// A declaration in the same change says nothing about the old files.
 	const order = "if this change also moves files, first declare the same environments at their old paths, in a change of its own"
 	return diag.Notes{diag.Notef("environments-undeclared", "%s; %s", advice, order)}
-}
-
-func hasListener(s side.Side, name string) bool {
-	isNamed := func(l eds.Listener) bool { return l.Message.GetName() == name }
-	return slices.ContainsFunc(s.Files, func(f *workspace.File) bool { return slices.ContainsFunc(f.Listeners(), isNamed) })
 }
 
 // guessEnvironments takes the directory of the only bootstrap, or else of the only listeners, for a base, and returns the paths of

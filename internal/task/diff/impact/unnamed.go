@@ -8,11 +8,14 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/diff/match"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 	"github.com/edsctl/edsctl/internal/task/diff/side"
 	"github.com/edsctl/edsctl/internal/traffic/diff"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -122,7 +125,7 @@ func (p *comparedPaths) excludes(r *result.Result) bool {
 	}
 	isOutside := func(change diff.Change) bool { return p.changedOutside[cmp.Or(change.File, r.NewFile, r.OldFile)] }
 	switch {
-	case len(p.changedOutside) == 0, slices.ContainsFunc(r.Changes, isInPaths), concerns(r, p.changed), p.hasLostFile(r):
+	case len(p.changedOutside) == 0, slices.ContainsFunc(r.Changes, isInPaths), concerns(r, p.changed), p.hasLostFile(r), p.hasLostListener(r):
 		return false
 	case fails:
 		return !isOwn && !concerns(r, p.involved)
@@ -137,6 +140,24 @@ func (p *comparedPaths) hasLostFile(r *result.Result) bool {
 		return pair.New != nil && slices.Contains(result.FileNames(pair.New), r.NewFile) && slices.ContainsFunc(result.FileNames(pair.Old), p.has)
 	}
 	return slices.ContainsFunc(r.Changes, isMissing) && slices.ContainsFunc(p.Files.Roots, loadedOne)
+}
+
+// hasLostListener reports whether a result is about a removed listener, and a file in the paths has lost one of that name. Among
+// equal listeners of an inferred proxy, the comparison cannot tell which one is gone.
+func (p *comparedPaths) hasLostListener(r *result.Result) bool {
+	if r.Same() || r.Changes[0].Kind != result.KindListenerRemoved {
+		return false
+	}
+	return slices.ContainsFunc(p.Files.Changed, func(pair result.FilePair) bool {
+		return hasListener(pair.Old, r.Name) && p.has(pair.Old.Name) && !hasListener(pair.New, r.Name)
+	})
+}
+
+// hasListener reports whether a file, which may be nil, has a listener.
+func hasListener(f *workspace.File, name string) bool {
+	return f != nil && slices.ContainsFunc(f.Listeners(), func(l eds.Listener) bool {
+		return (&deployment.Chain{Listener: l.Message}).ListenerName() == name
+	})
 }
 
 // concerns reports whether a result is about one of some clusters, or has the traffic to it.
