@@ -226,6 +226,16 @@ func (p *BuiltProxy) ServedFiles(ctx context.Context) []string {
 	return grouping.Where(namesOf(p.load(ctx).files), p.served.has)
 }
 
+// Lists reports whether the build makes a key of a file, or of a part of it.
+func (p *BuiltProxy) Lists(file string) bool {
+	for _, keys := range p.ByName {
+		if slices.ContainsFunc(keys, func(key *buildkeys.Key) bool { return key.Shown == file }) {
+			return true
+		}
+	}
+	return false
+}
+
 // HasOwnError reports whether one of its files has an error, whatever it is deployed with. The proxy must have been loaded.
 func (p *BuiltProxy) HasOwnError(file string) bool {
 	for place := range p.ownErrors(context.Background()) {

@@ -1,8 +1,12 @@
 package workspace
 
 import (
+	"path"
+	"slices"
+
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // ReplacedErrors returns the errors of the resources that later paths replace in all their environments. No scope has those, but a
@@ -36,4 +40,30 @@ func (inv *Inventory) ReplacedErrors() (errors []diag.Finding) {
 		}
 	}
 	return errors
+}
+
+// MayReplace reports whether some files would replace a part of another if they were in a later path: they have its base name, or
+// the name of one of its resources.
+func (inv *Inventory) MayReplace(later []string, name string) bool {
+	if slices.ContainsFunc(later, func(other string) bool { return path.Base(other) == path.Base(name) }) {
+		return true
+	}
+
+	type identity struct {
+		kind eds.Kind
+		name string
+	}
+	isLater := grouping.Set(later, func(other string) string { return other })
+	isInLater := map[identity]bool{}
+	var own []identity
+	for _, f := range inv.Files {
+		for _, r := range slices.Concat(f.Resources, grouping.Map(f.Configs, func(c *eds.Config) *eds.Resource { return c.Entry })) {
+			if r.File == name {
+				own = append(own, identity{r.Kind(), r.Name})
+			} else if isLater[r.File] {
+				isInLater[identity{r.Kind(), r.Name}] = true
+			}
+		}
+	}
+	return slices.ContainsFunc(own, func(id identity) bool { return isInLater[id] })
 }

@@ -108,7 +108,7 @@ func (c *buildPairs) conversion(versions [2]loadable, environments []string) sco
 		if err != nil {
 			return nil, err
 		}
-		return c.compareLoaded(sides, c.options)
+		return c.compareLoaded(versions, sides, c.options)
 	}}
 }
 
@@ -188,7 +188,7 @@ func (c *buildPairs) compare(pairs []proxyPair) (*result.Report, error) {
 		o.Departures = proxies[1].DeparturesFrom(proxies[0], sides[0].Inventory, sides[1].Inventory)
 		o.Separated = proxies[1].SeparatedFrom(context.Background(), proxies[0])
 	}
-	report, err := c.compareLoaded(sides, o)
+	report, err := c.compareLoaded(versions, sides, o)
 	if err != nil || isDeployed {
 		return report, err
 	}

@@ -21,6 +21,7 @@ import (
 // loadable is one side of such a scope.
 type loadable interface {
 	Load(context.Context) (*workspace.Inventory, *workspace.Workspace, error)
+	Lists(file string) bool
 }
 
 // environment is the two versions of a declared one. Either is nil if the settings of its side lack it.
@@ -126,9 +127,14 @@ func (d *division) counterpartOf(from int, s *workspace.Scope) *workspace.Scope 
 	other := 1 - from
 	mayHave := func(name string) bool { return s.MayHave(d.samePath(other, name)) } // a shared file may have come from any environment
 	layers := grouping.Map(s.Layers(), func(names []string) []string { return grouping.Where(d.counterparts(from, names), mayHave) })
+	kept := slices.Clone(layers)
 	for _, name := range slices.Sorted(maps.Keys(d.hasPlain[other]())) {
-		if i := s.LayerOf(d.samePath(other, name)); i >= 0 && !d.hasPlain[from]()[d.samePath(other, name)] {
-			layers[i] = grouping.Distinct(append(layers[i], name))
+		i := s.LayerOf(d.samePath(other, name))
+		if i < 0 || d.hasPlain[from]()[d.samePath(other, name)] {
+			continue
+		}
+		if !d.plain[other].MayReplace(slices.Concat(kept[i+1:]...), name) { // or a new declaration could hide its removal
+			layers[i] = grouping.Distinct(append(slices.Clip(layers[i]), name))
 		}
 	}
 
@@ -189,7 +195,7 @@ func (d *division) compareEnvironment(e environment, shared map[string]bool) (*r
 		sides[0].Inventory = sides[0].WithNeighbours(shared)
 	}
 	o.Templates = grouping.Where(o.Templates, func(t match.Template) bool { return e[1] == nil || e[1].MayHave(t.Name) })
-	return d.compareLoaded(sides, o)
+	return d.compareLoaded(versions, sides, o)
 }
 
 func isBootstrapNamed(name string) func(*workspace.File) bool {
@@ -229,7 +235,7 @@ func (d *division) load(versions [2]loadable) (sides [2]side.Side, _ error) {
 }
 
 // compareLoaded compares the versions of a scope in which files are only positions.
-func (d *division) compareLoaded(sides [2]side.Side, o match.Options) (*result.Report, error) {
+func (d *division) compareLoaded(versions [2]loadable, sides [2]side.Side, o match.Options) (*result.Report, error) {
 	o.Submodules, o.FilesArePositions = nil, true
 	if o.Checkout != nil {
 		o.Checkout = o.Checkout.WithoutChanges()
@@ -238,6 +244,7 @@ func (d *division) compareLoaded(sides [2]side.Side, o match.Options) (*result.R
 	if err != nil {
 		return nil, err
 	}
+	report.Results = append(report.Results, d.reviewUnlisted(versions, sides)...)
 
 	for _, r := range report.All() {
 		if !r.Same() && r.Changes[0].Field == result.ReasonReferencedFile {
