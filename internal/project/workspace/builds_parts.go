@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -226,14 +227,18 @@ func (p *BuiltProxy) ServedFiles(ctx context.Context) []string {
 	return grouping.Where(namesOf(p.load(ctx).files), p.served.has)
 }
 
-// Lists reports whether the build makes a key of a file, or of a part of it.
-func (p *BuiltProxy) Lists(file string) bool {
-	for _, keys := range p.ByName {
-		if slices.ContainsFunc(keys, func(key *buildkeys.Key) bool { return key.Shown == file }) {
-			return true
+// SuppliedAs returns the names of the keys that the build makes of a file, and that its keys refer to.
+func (p *BuiltProxy) SuppliedAs(file string) (names []string) {
+	isReferenced := map[string]bool{}
+	for name, keys := range p.ByName {
+		for _, key := range keys {
+			maps.Copy(isReferenced, grouping.Set(key.References, path.Base))
+			if key.Shown == file {
+				names = append(names, name)
+			}
 		}
 	}
-	return false
+	return grouping.Where(names, func(name string) bool { return isReferenced[name] })
 }
 
 // HasOwnError reports whether one of its files has an error, whatever it is deployed with. The proxy must have been loaded.

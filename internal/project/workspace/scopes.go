@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"path"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -108,6 +109,14 @@ func (s *Scope) LayerOf(name string) int { return s.whole.workspace.layerIndex(s
 
 // Lists reports whether one of the scope's paths has a file.
 func (s *Scope) Lists(name string) bool { return s.LayerOf(name) >= 0 }
+
+// SuppliedAs returns the base name of a listed file, and nothing for another.
+func (s *Scope) SuppliedAs(file string) []string {
+	if !s.Lists(file) {
+		return nil
+	}
+	return []string{path.Base(file)}
+}
 
 // Include adds a listed input from which nothing was decoded, because its other version has resources.
 func (s *Scope) Include(name string) {

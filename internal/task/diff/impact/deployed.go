@@ -21,7 +21,7 @@ import (
 // loadable is one side of such a scope.
 type loadable interface {
 	Load(context.Context) (*workspace.Inventory, *workspace.Workspace, error)
-	Lists(file string) bool
+	SuppliedAs(file string) []string // the names by which references find a file in the scope
 }
 
 // environment is the two versions of a declared one. Either is nil if the settings of its side lack it.

@@ -2,6 +2,7 @@ package impact
 
 import (
 	"path"
+	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
@@ -17,22 +18,30 @@ func (d *division) reviewUnlisted(versions [2]loadable, sides [2]side.Side) (res
 
 	before, after := followedIn(sides[0]), followedIn(sides[1])
 	wasFollowed := grouping.Set(before, func(name string) string { return d.samePath(0, name) })
-	isFollowed := grouping.Set(after, func(name string) string { return d.samePath(1, name) })
-	lost := map[string]string{} // by base name
-	for _, name := range before {
-		if !isFollowed[name] && versions[0].Lists(name) {
-			lost[path.Base(name)] = name
+	isUnlisted := func(file string) bool { return !wasFollowed[file] && len(versions[1].SuppliedAs(file)) == 0 }
+	unlisted := grouping.Where(after, isUnlisted)
+	if len(unlisted) == 0 {
+		return nil
+	}
+
+	lost := map[string]string{} // the old files, by the names that they no longer supply
+	for _, file := range before {
+		now := d.samePath(0, file)
+		for _, name := range versions[0].SuppliedAs(file) {
+			if !slices.Contains(after, now) || !slices.Contains(versions[1].SuppliedAs(now), name) {
+				lost[name] = file
+			}
 		}
 	}
 
-	for _, name := range after {
+	for _, name := range unlisted {
 		former := lost[path.Base(name)]
-		if former == "" || wasFollowed[name] || versions[1].Lists(name) {
+		if former == "" {
 			continue
 		}
 
 		u := result.Uncompared{Field: result.ReasonMissingFile, Text: "used in place of " + former, File: name, Line: 1}
-		message := result.TheSubject + " is not listed in its environment or kustomization"
+		message := result.TheSubject + " is not listed under that name in its environment or kustomization"
 		results = append(results, u.ReviewWith(name, message, "the proxy gets that file", "if it is deployed, list it there"))
 	}
 	return results
