@@ -15,7 +15,7 @@ func (r *rig) wantFirstCause(code int, text string) {
 	r.t.Helper()
 	got := edsctl(r.t, "why", r.admin())
 	r.t.Log(got.stdout)
-	got.stdout, _, _ = strings.Cut(got.stdout, "\n")
+	got.stdout, _, _ = strings.Cut(got.stdout, "\n  evidence:")
 	got.want(r.t, code, text)
 }
 

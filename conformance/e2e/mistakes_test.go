@@ -152,7 +152,7 @@ var mistakes = map[string]func(*testing.T, *plane){
 	"a replica pushes nothing": func(_ *testing.T, p *plane) {
 		p.run()
 		other := newReplica(p.rig).assign("web", "127.0.0.2").push(cds, eds).push(eds).listen()
-		other.wantReason(`the proxy has version "v1" and the server "v2", so the proxy's stream gets no pushes; without a keepalive, it may be half open`)
+		other.wantReason(`the proxy has version "v1" and the server "v2", so the proxy's stream gets no pushes`, "without a keepalive, it may be half open")
 	},
 	"pings are too frequent": func(t *testing.T, p *plane) {
 		p.configure("stats_flush_interval: 1s\n", "http2_protocol_options: {}", pingEverySecond)
