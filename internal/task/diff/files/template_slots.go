@@ -72,7 +72,7 @@ var elementLists = []string{"resources", "clusters", "filterchains", "virtualhos
 
 // templateIn finds the placeholders of a root, which may be nil, or of a file that it references.
 func templateIn(s *side.Index, root *workspace.File, name string) *template {
-	t := &template{name: name, isOld: s.NewNames != nil, source: s.TemplateText(name)}
+	t := &template{name: name, isOld: s.NewName != nil, source: s.TemplateText(name)}
 	sampled := s.Workspace.Sampled(name)
 	if sampled == nil || root == nil {
 		return t

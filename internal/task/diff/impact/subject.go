@@ -157,7 +157,7 @@ func (s *subject) findStoppers() map[stopper]bool {
 	}
 
 	for file, isOwn := range s.files {
-		name := s.Old.PairedName(file)
+		name := cmp.Or(s.Files.NewNames[file], file)
 		if isOwn && !yields[name] && !stoppers[stopper{diag.Envoy, name}] {
 			stoppers[stopper{diag.Envoy, name}], stoppers[stopper{diag.GRPC, name}] = true, true
 		}

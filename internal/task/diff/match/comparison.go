@@ -65,7 +65,7 @@ func PairSides(before, after side.Side, o Options) *Comparison {
 	}
 
 	c.Files = PairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
-	c.Old.NewNames = c.Files.NewNames
+	c.Old.NewName = c.newName
 	c.Proxies = c.pairProxies()
 	c.lendStaticClusters()
 	c.Updates = c.pairAssignments()

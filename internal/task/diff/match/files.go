@@ -123,6 +123,14 @@ func ByKeys[T any](before, after []*T, oldKey, newKey func(*T) pairing.Key) []pa
 	return pairing.Match(before, after, func(item *T) pairing.Key { return keys[item] })
 }
 
+// newName returns the name of an old file's new version, or else that of its place.
+func (c *Comparison) newName(oldName string) string {
+	if paired := c.Files.NewNames[oldName]; paired != "" {
+		return paired
+	}
+	return c.SamePath(oldName)
+}
+
 // SamePath returns the new side's name for the place of an old file, whatever is there now. It may be empty.
 func (c *Comparison) SamePath(oldName string) string {
 	switch {

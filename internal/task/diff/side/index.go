@@ -25,7 +25,7 @@ type Index struct {
 	RootNamed    map[string]*workspace.File        // the roots, by name
 	Contents     map[string]*FileContent           // of the roots and the files that they reference, by name
 	Mounts       map[string][]Mount                // by file
-	NewNames     map[string]string                 // of the files of the old side; nil for the new side
+	NewName      func(file string) string          // of a file of the old side, or ""; nil for the new side
 	AllProxies   []*Proxy                          // unlike Proxies, also those that have only a bootstrap
 	ProxyOf      map[*deployment.Deployment]*Proxy // the same, by deployment
 	Clusters     []*eds.Resource                   // one for each cluster in the files
@@ -117,8 +117,13 @@ func (s *Index) addClusters() {
 	}
 }
 
-// PairedName returns the name that a file has on the new side, or its own if it has none there.
-func (s *Index) PairedName(file string) string { return cmp.Or(s.NewNames[file], file) }
+// PairedName returns the name that a file has or would have on the new side.
+func (s *Index) PairedName(file string) string {
+	if s.NewName == nil {
+		return file
+	}
+	return cmp.Or(s.NewName(file), file)
+}
 
 // BootstrapOf returns the bootstrap of a proxy, which may be nil, if the input has all of it.
 func (s *Index) BootstrapOf(p *Proxy) *bootstrapv3.Bootstrap {
