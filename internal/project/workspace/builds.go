@@ -48,6 +48,7 @@ type BuiltProxy struct {
 
 	build     *kustomize.Build
 	unapplied []*kustomize.Edit
+	supplied  map[string][]string // nil until SuppliedAs needs it
 	*keyGroup
 }
 

@@ -227,18 +227,32 @@ func (p *BuiltProxy) ServedFiles(ctx context.Context) []string {
 	return grouping.Where(namesOf(p.load(ctx).files), p.served.has)
 }
 
-// SuppliedAs returns the names of the keys that the build makes of a file, and that its keys refer to.
-func (p *BuiltProxy) SuppliedAs(file string) (names []string) {
+// SuppliedAs returns the names of the keys that the build makes of a file. Another name than the file's counts only if a key
+// refers to it.
+func (p *BuiltProxy) SuppliedAs(file string) []string {
+	if p.supplied == nil {
+		p.supplied = p.namesByFile()
+	}
+	return p.supplied[file]
+}
+
+func (p *BuiltProxy) namesByFile() map[string][]string {
 	isReferenced := map[string]bool{}
-	for name, keys := range p.ByName {
+	for _, keys := range p.ByName {
 		for _, key := range keys {
 			maps.Copy(isReferenced, grouping.Set(key.References, path.Base))
-			if key.Shown == file {
-				names = append(names, name)
+		}
+	}
+
+	names := map[string][]string{}
+	for name, keys := range p.ByName {
+		for _, key := range keys {
+			if isReferenced[name] || name == path.Base(key.Shown) {
+				names[key.Shown] = append(names[key.Shown], name)
 			}
 		}
 	}
-	return grouping.Where(names, func(name string) bool { return isReferenced[name] })
+	return names
 }
 
 // HasOwnError reports whether one of its files has an error, whatever it is deployed with. The proxy must have been loaded.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/project/workspace"
 	"github.com/edsctl/edsctl/internal/task/diff/result"
 	"github.com/edsctl/edsctl/internal/task/diff/side"
 )
@@ -17,18 +18,22 @@ func (d *division) reviewUnlisted(versions [2]loadable, sides [2]side.Side) (res
 	}
 
 	before, after := followedIn(sides[0]), followedIn(sides[1])
-	wasFollowed := grouping.Set(before, func(name string) string { return d.samePath(0, name) })
-	isUnlisted := func(file string) bool { return !wasFollowed[file] && len(versions[1].SuppliedAs(file)) == 0 }
-	unlisted := grouping.Where(after, isUnlisted)
+	unlisted := grouping.Where(after, func(file string) bool { return len(versions[1].SuppliedAs(file)) == 0 })
+	list := "kustomization"
+	if _, isBuild := versions[1].(*workspace.BuiltProxy); !isBuild { // the settings deploy nothing, so a file may leave their paths
+		wasFollowed := grouping.Set(before, func(name string) string { return d.samePath(0, name) })
+		list, unlisted = "environment", grouping.Where(unlisted, func(file string) bool { return !wasFollowed[file] })
+	}
 	if len(unlisted) == 0 {
 		return nil
 	}
 
+	isFollowed := grouping.Set(after, func(name string) string { return name })
 	lost := map[string]string{} // the old files, by the names that they no longer supply
 	for _, file := range before {
 		now := d.samePath(0, file)
 		for _, name := range versions[0].SuppliedAs(file) {
-			if !slices.Contains(after, now) || !slices.Contains(versions[1].SuppliedAs(now), name) {
+			if !isFollowed[now] || !slices.Contains(versions[1].SuppliedAs(now), name) {
 				lost[name] = file
 			}
 		}
@@ -41,7 +46,10 @@ func (d *division) reviewUnlisted(versions [2]loadable, sides [2]side.Side) (res
 		}
 
 		u := result.Uncompared{Field: result.ReasonMissingFile, Text: "used in place of " + former, File: name, Line: 1}
-		message := result.TheSubject + " is not listed under that name in its environment or kustomization"
+		if d.samePath(0, former) == name {
+			u.Text = "the old version listed it"
+		}
+		message := result.TheSubject + " is not listed under that name in its " + list
 		results = append(results, u.ReviewWith(name, message, "the proxy gets that file", "if it is deployed, list it there"))
 	}
 	return results
