@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/escape"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/base/textwrap"
+	"github.com/edsctl/edsctl/internal/check/lint"
 	"github.com/edsctl/edsctl/internal/report"
 	"github.com/edsctl/edsctl/internal/report/layout"
 	"github.com/edsctl/edsctl/internal/text/redact"
@@ -63,12 +65,19 @@ func (c *Change) clientTitle() string { return report.ClientTitle(c.Client.Strin
 func (c *Change) movedText() string {
 	text := phrase.Percent(c.Moved) + " of " + c.clientTitle() + "'s traffic moves"
 	switch {
+	case c.isDeferred():
+		return text + " later"
 	case c.MovedIn != "":
 		return text + " in cluster " + layout.OneLine(c.MovedIn)
 	case c.MovedIfWeighted != nil:
 		return text + " (" + phrase.Percent(*c.MovedIfWeighted) + " with locality weights)"
 	}
 	return text
+}
+
+// isDeferred reports whether the client applies the change only with the next one. One of Rules then says so.
+func (c *Change) isDeferred() bool {
+	return c.Client == diag.Envoy && slices.ContainsFunc(c.Rules, func(f report.UpdateFinding) bool { return f.Rule == lint.DropAloneRule })
 }
 
 // IsEmpty tells whether nothing changed.
@@ -208,7 +217,7 @@ func (l *WatchLine) updateFacts(p layout.Palette) (answer string, further []stri
 	if l.Text != "" {
 		further = append(further, layout.OneLine(l.Text))
 	}
-	if c.Dropped > 0 {
+	if c.Dropped > 0 && !c.isDeferred() {
 		further = append(further, c.clientTitle()+" drops "+phrase.Percent(c.Dropped))
 	}
 	if c.Unavailable > 0 {
