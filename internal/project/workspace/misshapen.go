@@ -42,8 +42,8 @@ func LacksResponse(r *eds.Resource) bool {
 
 // BareFileNotes says so if Envoy would ignore one of the resources in place of the file that its cluster reads.
 func BareFileNotes(clients []diag.Client, resources ...*eds.Resource) (notes diag.Notes) {
-	const text = "the cluster reads a file, which needs a discovery response, because Envoy accepts a bare assignment only over xDS; " +
-		"to make one, run 'edsctl convert --to-shape response'"
+	const text = "Envoy cannot load this bare assignment from a file, because a file needs a discovery response; " +
+		"to make one, run 'edsctl convert FILE --to-shape response'"
 	isAboutShape := func(p diag.Problem) bool { return slices.Contains(shapeRules, p.Rule) }
 	for _, r := range resources {
 		if !LacksResponse(r) || !readsPath(r) || coverage.OnlyGRPC(clients) {

@@ -148,7 +148,9 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 
 	// After a rejected response, the rest is of little use: clusters without hosts, or routes without clusters.
 	// The report on a recording has parts only after such a response.
-	if acceptsRest && len(v.affectedBySiblings(client)) == 0 && v.past == nil {
+	// Between a rejection and an outage, it would make the sentence hard to read.
+	isCrowded := len(text) > 0 && v.outage(client) != ""
+	if acceptsRest && len(v.affectedBySiblings(client)) == 0 && v.past == nil && !isCrowded {
 		if len(text) > 0 {
 			lead = " but "
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/base/textwrap"
 )
 
@@ -28,7 +29,10 @@ func (t *TextWriter) grid(g Grid) {
 		t.gridWithWrappedColumn(g)
 	}
 	if g.Footer != "" {
-		t.Paragraph(Paragraph{Prefix: g.Indent, Text: Plain(g.Footer), Wrap: WrapOnTerminal})
+		first, further := phrase.Facts(g.Footer)
+		for _, fact := range append([]string{first}, further...) {
+			t.Paragraph(Paragraph{Prefix: g.Indent, Text: Plain(fact), Wrap: WrapOnTerminal})
+		}
 	}
 }
 

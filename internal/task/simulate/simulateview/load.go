@@ -103,7 +103,7 @@ func extremes(r *simulate.Result) string {
 		return ""
 	}
 	largest := layout.JoinNonEmpty(", ", most.Address, phrase.Share(most.Share), meansOf(r).compared(most))
-	return fmt.Sprintf("largest share: %s; smallest: %s, %s", largest, least.Address, phrase.Share(least.Share))
+	return fmt.Sprintf("largest share: %s; smallest share: %s, %s", largest, least.Address, phrase.Share(least.Share))
 }
 
 // servingEndpoints returns the endpoints that get requests.
