@@ -227,8 +227,8 @@ func (p *BuiltProxy) ServedFiles(ctx context.Context) []string {
 	return grouping.Where(namesOf(p.load(ctx).files), p.served.has)
 }
 
-// SuppliedAs returns the names of the keys that the build makes of a file. Another name than the file's counts only if a key
-// refers to it.
+// SuppliedAs returns the names of the keys that the build makes of a file, and those under which they are mounted. Another name
+// than the file's counts only if a key refers to it.
 func (p *BuiltProxy) SuppliedAs(file string) []string {
 	if p.supplied == nil {
 		p.supplied = p.namesByFile()
@@ -237,14 +237,16 @@ func (p *BuiltProxy) SuppliedAs(file string) []string {
 }
 
 func (p *BuiltProxy) namesByFile() map[string][]string {
-	isReferenced := map[string]bool{}
-	for _, keys := range p.ByName {
-		for _, key := range keys {
-			maps.Copy(isReferenced, grouping.Set(key.References, path.Base))
+	names, isReferenced := map[string][]string{}, map[string]bool{}
+	for _, key := range p.Keys {
+		for _, reference := range key.References {
+			isReferenced[path.Base(reference)] = true
+			if mounted, _ := p.Find(reference); mounted != nil {
+				names[mounted.Shown] = append(names[mounted.Shown], path.Base(reference))
+			}
 		}
 	}
 
-	names := map[string][]string{}
 	for name, keys := range p.ByName {
 		for _, key := range keys {
 			if isReferenced[name] || name == path.Base(key.Shown) {

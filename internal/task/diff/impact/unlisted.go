@@ -19,10 +19,10 @@ func (d *division) reviewUnlisted(versions [2]loadable, sides [2]side.Side) (res
 
 	before, after := followedIn(sides[0]), followedIn(sides[1])
 	unlisted := grouping.Where(after, func(file string) bool { return len(versions[1].SuppliedAs(file)) == 0 })
-	list := "kustomization"
-	if _, isBuild := versions[1].(*workspace.BuiltProxy); !isBuild { // the settings deploy nothing, so a file may leave their paths
+	build, isBuild := versions[1].(*workspace.BuiltProxy)
+	if !isBuild || !build.IsDeployed { // neither the settings nor a base deploy anything, so a file may leave their lists
 		wasFollowed := grouping.Set(before, func(name string) string { return d.samePath(0, name) })
-		list, unlisted = "environment", grouping.Where(unlisted, func(file string) bool { return !wasFollowed[file] })
+		unlisted = grouping.Where(unlisted, func(file string) bool { return !wasFollowed[file] })
 	}
 	if len(unlisted) == 0 {
 		return nil
@@ -39,6 +39,10 @@ func (d *division) reviewUnlisted(versions [2]loadable, sides [2]side.Side) (res
 		}
 	}
 
+	list := "environment"
+	if isBuild {
+		list = "kustomization"
+	}
 	for _, name := range unlisted {
 		former := lost[path.Base(name)]
 		if former == "" {

@@ -125,7 +125,7 @@ func ByKeys[T any](before, after []*T, oldKey, newKey func(*T) pairing.Key) []pa
 
 // newName returns the name of an old file's new version, or else that of its place.
 func (c *Comparison) newName(oldName string) string {
-	if paired := c.Files.NewNames[oldName]; paired != "" {
+	if paired := c.Files.NewNames[oldName]; paired != "" || !c.BothWhole() {
 		return paired
 	}
 	return c.SamePath(oldName)
