@@ -72,10 +72,15 @@ func RunBoth(ctx context.Context, commands []Command, sites [2]Site) (outputs [2
 		for side, site := range sites {
 			other := 1 - side
 			missing := func(dir string) bool { return site.Catalog.at(dir) == nil && sites[other].Catalog.at(dir) != nil }
-			if out := outputs[side][i]; out.err != nil && slices.ContainsFunc(c.Paths(), missing) {
-				out.err = nil
-				out.Absent = true
+			out := outputs[side][i]
+			if out.err == nil || !slices.ContainsFunc(c.Paths(), missing) {
+				continue
 			}
+			if side == 0 && outputs[1][i].uses.adoptsFrom(site.Catalog) { // an empty old side would hide the changes in those files
+				continue
+			}
+			out.err = nil
+			out.Absent = true
 		}
 		if old := outputs[0][i]; old.err != nil {
 			old.Excused = old.err

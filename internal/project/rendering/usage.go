@@ -18,6 +18,22 @@ func (u *usage) has(name string) bool {
 	})
 }
 
+// adoptsFrom reports whether a chart or kustomization in use has a file that an earlier version has outside all of those.
+func (u *usage) adoptsFrom(earlier *Catalog) bool {
+	for path := range u.files {
+		relative, _ := filepath.Rel(u.catalog.dir, path) // both are absolute
+		old := earlier.argument(relative)
+		if earlier.isFile(old) && !earlier.isBundled(old) && u.catalog.isBundled(path) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *Catalog) isBundled(path string) bool {
+	return slices.ContainsFunc(c.all(), func(b *bundle) bool { return b.has(path) })
+}
+
 // usedBy returns the paths among the arguments of a command, what they include, and the charts that its output names.
 func (c *Catalog) usedBy(command Command, charts []string) *usage {
 	u := &usage{catalog: c, files: map[string]bool{}}
