@@ -85,10 +85,10 @@ func (c *Comparer) Compare() error {
 	}
 
 	c.Report.ChangedFiles = c.Files.Changed
+	for _, p := range c.FilesToValidate() {
+		c.checkNewVersion(c.WithOrigin(p))
+	}
 	for _, p := range c.Files.Changed {
-		if match.CanValidate(p) {
-			c.checkNewVersion(c.WithOrigin(p))
-		}
 		if p.Old != nil && p.New != nil {
 			c.checkTemplateSyntax(p)
 			c.reviewUnparsed(p)

@@ -121,7 +121,7 @@ func (c *buildPairs) scopePairs() []scopePair {
 			environments = append(environments, p.environments()...)
 		}
 
-		if versions, isConverted := c.withPlainFiles(same[0]); isConverted {
+		if versions, isConverted := c.withPlainFiles(same); isConverted {
 			all = append(all, c.conversion(versions, environments))
 		} else {
 			all = append(all, scopePair{environments: environments, compare: func() (*result.Report, error) { return c.compare(same) }})
@@ -140,11 +140,16 @@ func (p proxyPair) environments() (names []string) {
 	return names
 }
 
-// withPlainFiles returns the versions of a proxy that only one side builds, if the other has its keys as plain files.
-func (c *buildPairs) withPlainFiles(p proxyPair) (versions [2]loadable, isConverted bool) {
-	proxies := [2]*workspace.BuiltProxy{p.old, p.new}
+// isDeployed is false for a base.
+func (p proxyPair) isDeployed() bool {
+	return p.old != nil && !p.old.IsIncluded || p.new != nil && !p.new.IsIncluded
+}
+
+// withPlainFiles returns the versions of equal proxies that only one side builds, if the other has their keys as plain files.
+func (c *buildPairs) withPlainFiles(same []proxyPair) (versions [2]loadable, isConverted bool) {
+	proxies := [2]*workspace.BuiltProxy{same[0].old, same[0].new}
 	own := slices.IndexFunc(proxies[:], func(p *workspace.BuiltProxy) bool { return p != nil })
-	if proxies[1-own] != nil || proxies[own].IsIncluded {
+	if proxies[1-own] != nil || !slices.ContainsFunc(same, proxyPair.isDeployed) {
 		return versions, false
 	}
 
@@ -176,7 +181,7 @@ func (c *buildPairs) compare(pairs []proxyPair) (*result.Report, error) {
 		return nil, err
 	}
 
-	isDeployed := slices.ContainsFunc(pairs, func(p proxyPair) bool { return p.old != nil && !p.old.IsIncluded || p.new != nil && !p.new.IsIncluded })
+	isDeployed := slices.ContainsFunc(pairs, proxyPair.isDeployed)
 	isRedundant := grouping.Every(proxies[:], func(p *workspace.BuiltProxy) bool { return p == nil || p.IsRedundant() })
 	if isRedundant || proxies[1] == nil && !isDeployed {
 		return &result.Report{}, nil

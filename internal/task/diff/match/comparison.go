@@ -72,10 +72,8 @@ func PairSides(before, after side.Side, o Options) *Comparison {
 	c.Unlinked = c.findUnlinked()
 	c.unmet = c.findUnmet()
 
-	for _, p := range c.Files.Changed {
-		if CanValidate(p) {
-			c.Errors[p.New] = sync.OnceValue(func() FileErrors { return c.findErrors(c.WithOrigin(p)) })
-		}
+	for _, p := range c.FilesToValidate() {
+		c.Errors[p.New] = sync.OnceValue(func() FileErrors { return c.findErrors(c.WithOrigin(p)) })
 	}
 	return c
 }

@@ -122,12 +122,14 @@ func lostValues(file *workspace.File, findings []diag.Finding) (values []lostVal
 }
 
 // NewlyTolerated returns each further use of an unknown field or a missing path, wherever it stands. The files that the old
-// version lacked too are probably supplied at run time.
+// version lacked too are probably supplied at run time, unless the new version's mounts rule that out.
 func NewlyTolerated(was, now *side.Index, p result.FilePair) (added []side.Quote) {
 	known := map[[2]string]int{}
 	if p.Old != nil {
 		for _, q := range was.ToleratedIn(p.Old) {
-			known[[2]string{q.Rule, q.Text}]++
+			if isNewlyRuledOut := now.Workspace.Absence(q.Text) != "" && was.Workspace.Absence(q.Text) == ""; !isNewlyRuledOut {
+				known[[2]string{q.Rule, q.Text}]++
+			}
 		}
 	}
 	for _, q := range now.ToleratedIn(p.New) {

@@ -123,6 +123,15 @@ func ByKeys[T any](before, after []*T, oldKey, newKey func(*T) pairing.Key) []pa
 	return pairing.Match(before, after, func(item *T) pairing.Key { return keys[item] })
 }
 
+// FilesToValidate returns those that can have a new problem. When plain files become a build, its mounts may lack what the same
+// text refers to.
+func (c *Comparison) FilesToValidate() []result.FilePair {
+	if c.New.Workspace.IsBuild() && !c.Old.Workspace.IsBuild() {
+		return grouping.Where(c.Files.Roots, CanValidate)
+	}
+	return grouping.Where(c.Files.Changed, CanValidate)
+}
+
 // newName returns the name of an old file's new version, or else that of its place.
 func (c *Comparison) newName(oldName string) string {
 	if paired := c.Files.NewNames[oldName]; paired != "" || !c.BothWhole() {
