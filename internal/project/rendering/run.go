@@ -77,6 +77,7 @@ func RunBoth(ctx context.Context, commands []Command, sites [2]Site) (outputs [2
 				continue
 			}
 			if side == 0 && outputs[1][i].uses.adoptsFrom(site.Catalog) { // an empty old side would hide the changes in those files
+				out.err.Err = ErrPlainFiles
 				continue
 			}
 			out.err = nil
@@ -89,6 +90,9 @@ func RunBoth(ctx context.Context, commands []Command, sites [2]Site) (outputs [2
 	}
 	return outputs, outputs[1].Err()
 }
+
+// ErrPlainFiles is the failure for an old version whose files became a chart or kustomization only later.
+var ErrPlainFiles = errors.New("its files are in no chart or kustomization")
 
 // Error is the failure of a command.
 type Error struct {

@@ -3,6 +3,8 @@ package rendering
 import (
 	"path/filepath"
 	"slices"
+
+	"github.com/edsctl/edsctl/internal/text/skim"
 )
 
 // usage is the set of files that a command uses.
@@ -18,12 +20,13 @@ func (u *usage) has(name string) bool {
 	})
 }
 
-// adoptsFrom reports whether a chart or kustomization in use has a file that an earlier version has outside all of those.
+// adoptsFrom reports whether a chart or kustomization in use has a file for Envoy that an earlier version has outside all of those.
 func (u *usage) adoptsFrom(earlier *Catalog) bool {
 	for path := range u.files {
 		relative, _ := filepath.Rel(u.catalog.dir, path) // both are absolute
 		old := earlier.argument(relative)
-		if earlier.isFile(old) && !earlier.isBundled(old) && u.catalog.isBundled(path) {
+		isAdopted := earlier.isFile(old) && !earlier.isBundled(old) && u.catalog.isBundled(path)
+		if isAdopted && skim.MentionsEnvoy(earlier.read(old)) {
 			return true
 		}
 	}

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
@@ -52,7 +53,11 @@ func narrowed(s side.Side, part *workspace.Inventory) side.Side {
 // unrenderedBase returns the result for a rendering whose old side is not known.
 func unrenderedBase(name string, failure *rendering.Error) *result.Result {
 	u := result.Uncompared{Field: result.ReasonBaseUnrendered, Text: "the old version cannot be rendered: " + failure.Err.Error(), File: name}
-	return u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "its new output is what you intend", "")
+	advice := ""
+	if errors.Is(failure, rendering.ErrPlainFiles) {
+		advice = "before you approve it, run the gate without --render, which compares those files"
+	}
+	return u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "its new output is what you intend", advice)
 }
 
 // retiredCommand returns the result for a rendering whose new side is not known, because only the command of the base may run.
