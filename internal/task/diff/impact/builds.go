@@ -26,11 +26,13 @@ type buildPairs struct {
 	declared []proxyPair // those of one environment
 	// converted has the environments that have a build on one side, and plain files on the other.
 	converted []scopePair
+	// isConverted has the plain files of those environments, which are no other build's version.
+	isConverted [2]map[string]bool
 }
 
 // newBuildPairs leaves out the bases that an environment lists, because they are no proxies of their own.
 func (d *division) newBuildPairs() *buildPairs {
-	c := &buildPairs{division: d}
+	c := &buildPairs{division: d, isConverted: [2]map[string]bool{{}, {}}}
 	for i, s := range d.sides {
 		for _, p := range s.Built {
 			if p.IsIncluded && slices.ContainsFunc(p.Environments(), func(name string) bool { return len(buildsOf(s, name)) > 0 }) {
@@ -86,6 +88,7 @@ func (c *buildPairs) takeOver(e environment) bool {
 		var versions [2]loadable
 		versions[i], versions[1-i] = own[0], e[1-i]
 		c.take(e)
+		maps.Copy(c.isConverted[1-i], grouping.Set(e[1-i].Names(), func(name string) string { return name }))
 		c.unpaired[i] = slices.DeleteFunc(c.unpaired[i], func(p *workspace.BuiltProxy) bool { return p == own[0] })
 		if own[0].IsSelected || e[1-i].IsSelected() {
 			c.converted = append(c.converted, c.conversion(versions, e.names()))
@@ -155,7 +158,8 @@ func (c *buildPairs) withPlainFiles(same []proxyPair) (versions [2]loadable, isC
 
 	keys, served := proxies[own].OwnFiles(context.Background()), proxies[own].ServedFiles(context.Background())
 	isPlain := c.hasPlain[own]()
-	if len(c.counterparts(own, keys)) == 0 || slices.ContainsFunc(keys, func(name string) bool { return isPlain[name] }) {
+	isFree := func(name string) bool { return !c.isConverted[1-own][name] }
+	if !slices.ContainsFunc(c.counterparts(own, keys), isFree) || slices.ContainsFunc(keys, func(name string) bool { return isPlain[name] }) {
 		return versions, false
 	}
 
