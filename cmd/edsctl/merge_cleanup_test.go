@@ -5,7 +5,9 @@ package main
 import (
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
+	"syscall"
 	"testing"
 )
 
@@ -30,6 +32,11 @@ func TestMergeLeavesNoTemporaryFiles(t *testing.T) {
 		"a closed pipe": {code: 3},
 		"a hangup":      {flags: []string{"--render", `x=sh -c 'kill -HUP $PPID; exec sleep 10'`}, code: 130},
 	} {
+		if name == "a hangup" && signal.Ignored(syscall.SIGHUP) {
+			t.Log("skipped the hangup, because edsctl inherits that it is ignored, as under nohup")
+			continue
+		}
+
 		reader, writer, err := os.Pipe()
 		if err != nil {
 			t.Fatal(err)
