@@ -42,7 +42,7 @@ func LacksResponse(r *eds.Resource) bool {
 
 // BareFileNotes says so if Envoy would ignore one of the resources in place of the file that its cluster reads.
 func BareFileNotes(clients []diag.Client, resources ...*eds.Resource) (notes diag.Notes) {
-	const text = "Envoy cannot load this bare assignment from a file, because a file needs a discovery response; " +
+	const text = "Envoy accepts this bare assignment only over xDS, because a file needs a discovery response; " +
 		"to make one, run 'edsctl convert FILE --to-shape response'"
 	isAboutShape := func(p diag.Problem) bool { return slices.Contains(shapeRules, p.Rule) }
 	for _, r := range resources {
